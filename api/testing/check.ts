@@ -189,7 +189,7 @@ function expectRepeatable(first: Run, second: Run): void {
 async function runAsInSearch(deployment: TestDeployment, body: Body, schedule: Schedule): Promise<Run> {
   const { faults } = schedule;
   const run = await runBody(deployment, body, schedule);
-  if (!run.mayHaveDirectCalls || faults.length === 0) return run;
+  if (!(run.mayHaveNodeStyle || schedule.hasOverloads) || faults.length === 0) return run;
   for (const count of faults.keys())
     await runBody(deployment, body, { ...schedule, faults: faults.slice(0, count) });
   return runBody(deployment, body, schedule);

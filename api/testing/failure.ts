@@ -9,6 +9,7 @@ import { isError } from "../../models/system/user-code/error-details.ts";
 import { framesOfUser, sourceLineOf } from "../../models/system/user-code/source-line.ts";
 import { USER_CODE_ERROR } from "../../models/system/user-code/user-code-error.ts";
 import type { TestDeployment } from "./deployment.ts";
+import { hasSynchronousOverloads } from "./fakes/overloads.ts";
 import type { Run } from "./run.ts";
 import { formatSchedule } from "./schedule.ts";
 
@@ -68,7 +69,8 @@ export function replayOf(
   const faults = schedule.faults.filter((each) =>
     monitor.injected.some(({ fault }) => isSamePoint(fault, each)),
   );
-  return `{ replay: ${JSON.stringify(formatSchedule({ ...schedule, faults, isPeriodic: wasPeriodic, isBeforeV3: !needsV3 }, deployment))} }`;
+  const hasOverloads = hasSynchronousOverloads(deployment.learnt);
+  return `{ replay: ${JSON.stringify(formatSchedule({ ...schedule, faults, isPeriodic: wasPeriodic, isBeforeV3: !needsV3, hasOverloads }, deployment))} }`;
 }
 
 export function failureOf(run: Run, deployment: TestDeployment, context: FailureContext): Error {

@@ -13,7 +13,7 @@ import { serviceNames } from "./fakes/external.ts";
 import type { Bypass } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
 import { isIgnored, mistakenIn, stuckIn } from "./fakes/node-callbacks.ts";
-import { mayBeSynchronous, overloadsIn } from "./fakes/overloads.ts";
+import { overloadsIn } from "./fakes/overloads.ts";
 import { KEEPS_DELAYS, type Remedies, withRemedies } from "./fakes/remedies.ts";
 import { withServices } from "./fakes/services.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state.ts";
@@ -56,9 +56,9 @@ export interface Run extends RunWithWrappers {
   readonly lostSubscriptions: readonly string[];
   /** See `Fills.warnings`. */
   readonly guessedChanges: readonly string[];
-  /** Whether a function has ignored the promise of a call that may have a Node-style callback or be synchronous. */
-  readonly mayHaveDirectCalls: boolean;
-  /** See `overloadsIn`. A run that passes has none if it has a fault or belongs to `runOnce`. */
+  /** Whether a function has given a method a callback and has ignored its promise. */
+  readonly mayHaveNodeStyle: boolean;
+  /** See `overloadsIn`. */
   readonly overloads: readonly string[];
   /** See `stuckIn`. */
   readonly stuckCallbacks: readonly string[];
@@ -176,7 +176,7 @@ function attempt(
     doubts.add("A fault of cluster.inject(...) had no target when it began, so it had no effect.");
   const isInSearch = !deployment.runsOnce || deployment.options.replay !== undefined;
   if (isInSearch && schedule.faults.length === 0) deployment.awaitedCallbacks ??= new Set();
-  if (schedule.faults.length === 0) deployment.awaitedForms ??= new Map();
+  if (schedule.faults.length === 0) deployment.awaitedSignatures ??= new Set();
   for (const entry of mistakenIn(services.callsWithCallbacks, deployment, "error" in end.outcome))
     deployment.learnt.set(entry, []);
   if ("error" in end.outcome) services.fills.noteFailure();
@@ -196,7 +196,6 @@ function attempt(
     (mayRepeat && !deployment.learnt.has(KEEPS_DELAYS) && hasMissedEvent());
   const mayVary = [scope, services.scope, ...scopes].some((each) => each.mayVary);
   const { wasPeriodic } = cluster;
-  const overloads = overloadsIn(services.predictedCalls, deployment, end.outcome);
   return {
     run: {
       ...end,
@@ -220,10 +219,8 @@ function attempt(
       lostSubscriptions: [...lostSubscriptions],
       guessedChanges: [...services.fills.warnings.values()],
       stuckCallbacks: stuckIn(services.callsWithCallbacks),
-      mayHaveDirectCalls:
-        services.predictedCalls.some((call) => mayBeSynchronous(call, end.outcome)) ||
-        services.callsWithCallbacks.some(isIgnored),
-      overloads: "error" in end.outcome || (isInSearch && schedule.faults.length === 0) ? overloads : [],
+      mayHaveNodeStyle: services.callsWithCallbacks.some(isIgnored),
+      overloads: overloadsIn(services.predictedCalls, deployment, "error" in end.outcome),
     },
     isStuck,
   };

@@ -27,6 +27,8 @@ export interface Schedule {
    * made only such runs, so a replay string means one unless it has the word `v3`.
    */
   readonly isBeforeV3?: boolean;
+  /** Whether a replay must first find the synchronous overloads of fakes, because its faults do not count their calls. */
+  readonly hasOverloads?: boolean;
   readonly faults: readonly OperationFault[];
   /** The waits of the body end no earlier than this. Such a run is only compared with another, and has no text. */
   readonly waits?: WaitEnds;
@@ -34,7 +36,7 @@ export interface Schedule {
 
 /** For example `seed 1, crash after order#1.6`: a crash after request 6 of the first execution of `order`. */
 export function formatSchedule(
-  { seed, hasDelays, isSpread, isPeriodic, isBeforeV3, faults }: Schedule,
+  { seed, hasDelays, isSpread, isPeriodic, isBeforeV3, hasOverloads, faults }: Schedule,
   { nameOf }: TestDeployment,
 ): string {
   const placed = faults.map(
@@ -44,6 +46,7 @@ export function formatSchedule(
   return [
     `seed ${seed}`,
     isBeforeV3 ? !isPeriodic && "v2" : "v3",
+    hasOverloads && "overloads",
     hasDelays && "delays",
     isSpread && "spread",
     ...placed,
@@ -63,7 +66,7 @@ export function parseSchedule(text: string, { functions }: TestDeployment): Sche
   const [first = "", ...parts] = String(text).split(", ");
   if (!/^seed \d+$/.test(first)) throw invalid();
   const faults = parts
-    .filter((part) => !["v2", "v3", "delays", "spread"].includes(part))
+    .filter((part) => !["v2", "v3", "overloads", "delays", "spread"].includes(part))
     .map((part) => {
       const [, kind, when, name = "", call, operation, length] = FAULT.exec(part) ?? [];
       // Call 0 is the test's client, whose calls can only be duplicated.
@@ -85,6 +88,7 @@ export function parseSchedule(text: string, { functions }: TestDeployment): Sche
     isSpread: parts.includes("spread"),
     isPeriodic: !parts.includes("v2") && !parts.includes("v3"),
     isBeforeV3: !parts.includes("v3"),
+    ...(parts.includes("overloads") && { hasOverloads: true }),
     faults,
   };
 }

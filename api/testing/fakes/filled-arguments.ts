@@ -1,7 +1,7 @@
 /**
  * A client library runs in its caller's process and may fill its arguments, as an ORM sets the ID of a new entity. The fake gets
  * copies, so the reply brings such changes back. A hand-written method stands for a server, which cannot change an argument.
- * The option `changesArguments` replaces this guess.
+ * A test can instead state with the option `changesArguments` whether a service changes its arguments.
  */
 
 import { createHook } from "node:async_hooks";

@@ -93,7 +93,7 @@ function leaveToFake(shared: unknown): void {
 export class Operation implements Passer {
   readonly activation: Activation;
   readonly callee: Callee;
-  /** Undefined until the method has returned. A query builder counts as a promise. */
+  /** Whether the fake's method has returned a promise or a query builder. It is undefined until that method has returned. */
   hasReturnedPromise: boolean | undefined;
   private readonly services: Services;
   private readonly caller: TracedCall = tracedCall()!;
@@ -154,7 +154,7 @@ export class Operation implements Passer {
           services.noteError(outcome.error, callee.name);
         if ("error" in outcome && this.hasRunCallback && EARLY_COMMIT.test((outcome.error as Error)?.name))
           services.learnt.set(this.commitsEarly, []);
-        if (filled.collect() && services.usesV3()) this.filled = filled;
+        if (filled.collect() && (filled.isDeclared || services.usesV3())) this.filled = filled;
         this.outcome = outcome;
         activation.relays.delete(this.relay);
         if (this.callbacks.length > 0)

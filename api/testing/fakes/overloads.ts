@@ -1,34 +1,36 @@
 /**
  * Once a method that is not `async` has returned a promise, each of its calls is an operation. Another overload may be
- * synchronous, as Level's `batch()` returns a builder although `batch([...])` returns a promise. If a function ignores the
- * promise of such a call, the run repeats, and learns about that overload separately.
+ * synchronous, as Level's `batch()` returns a builder although `batch([...])` returns a promise. If a function treats such a
+ * call as synchronous, the run repeats, and that call reaches the fake directly unless it returns a promise too.
  */
 
-import { WatchedPromise } from "../../../models/async/scope.ts";
-import type { Outcome } from "../../../models/system/operations/trace.ts";
-import { isError } from "../../../models/system/user-code/error-details.ts";
-import { type Site, sourceLineOf } from "../../../models/system/user-code/source-line.ts";
+import { type Scope, WatchedPromise } from "../../../models/async/scope.ts";
+import { framesOfUser, type Site } from "../../../models/system/user-code/source-line.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { isObject, type Method } from "./shapes.ts";
 
 /** A call that is an operation only because an earlier call of its method has returned a promise. */
 export interface PredictedCall {
-  /** The method's entry of `learnt`. */
+  /** The method's key in `TestDeployment.learnt`. */
   readonly entry: string;
   readonly method: Method;
   readonly given: readonly unknown[];
+  readonly scope: Scope;
   readonly promise: Promise<unknown>;
   readonly operation: { readonly site: Site; readonly hasReturnedPromise: boolean | undefined };
 }
 
 /** State that all runs of one search share. */
 export interface OverloadMemory {
-  /** For each form of call that a function has awaited, whether a result was synchronous. A run without faults creates the map. */
-  awaitedForms?: Map<string, boolean>;
+  /** The signatures of the calls that functions have awaited. The first run without faults creates the set. */
+  awaitedSignatures?: Set<string>;
 }
 
+type Learnt = ReadonlyMap<string, unknown>;
+type Call = Pick<PredictedCall, "entry" | "given">;
+
 /** Describes an argument by its type and flags, because its other data may differ in every run. */
-function shapeOf(value: unknown): string {
+function typeOf(value: unknown): string {
   if (!isObject(value)) return typeof value === "boolean" || value === null ? String(value) : typeof value;
   if (isProxy(value)) return "proxy";
   if (Object.getPrototypeOf(value) !== Object.prototype) return Array.isArray(value) ? "array" : typeof value;
@@ -36,56 +38,65 @@ function shapeOf(value: unknown): string {
   return `{${fields.flatMap(([key, { value }]) => (typeof value === "boolean" ? `${key}: ${value}` : []))}}`;
 }
 
-type Call = Pick<PredictedCall, "entry" | "given">;
-
 /** Returns a text such as `db.batch(array)`. */
-const formOf = ({ entry, given }: Call): string => `${entry}(${given.map(shapeOf)})`;
-const overloadAt = (site: Site, call: Call): string => `${formOf(call)} at ${sourceLineOf(site)}`;
+const signatureOf = ({ entry, given }: Call): string => `${entry}(${given.map(typeOf)})`;
+const overloadAt = (site: Site, call: Call): string => `${signatureOf(call)} ${framesOfUser(site)[0]}`;
+
+/** These suffixes form keys of `TestDeployment.learnt`, after a method and after one of its overloads. */
+const HAS_OVERLOADS = " may have overloads";
+const IS_SEPARATE = " may be synchronous";
+
+/** Returns the key under which a test learns about the running call: that of its overload if it has one, or else of its method. */
+export function entryOfCall(call: Call, learnt: Learnt, captureSite: () => Site): string {
+  // Formatting a stack is slow, so methods without overloads skip it.
+  if (!learnt.has(call.entry + HAS_OVERLOADS)) return call.entry;
+  const overload = overloadAt(captureSite(), call);
+  return learnt.has(overload + IS_SEPARATE) ? overload : call.entry;
+}
+
+/** Whether a test has found an overload that is not an operation. */
+export const hasSynchronousOverloads = (learnt: Learnt): boolean =>
+  [...learnt.keys()].some(
+    (key) => key.endsWith(IS_SEPARATE) && !learnt.has(key.slice(0, -IS_SEPARATE.length)),
+  );
+
+/** The promises from which a function has read a member that no promise has, as in `db.batch().put`. */
+const misread = new WeakSet<object>();
+
+const NOTICES_MISREADS: object = new Proxy(Object.create(WatchedPromise.prototype), {
+  get(target, key, promise) {
+    // Node.js and loggers look for symbols of their own in every promise.
+    const isMember = typeof key === "string" || key === Symbol.iterator || key === Symbol.asyncIterator;
+    if (isMember && !(key in target)) misread.add(promise);
+    return Reflect.get(target, key, promise);
+  },
+});
+
+export function noticeMisreads(promise: Promise<unknown>): void {
+  if (promise instanceof WatchedPromise) Object.setPrototypeOf(promise, NOTICES_MISREADS);
+}
 
 const isMock = (method: Method): boolean =>
   ["mock", "isSinonProxy"].some((key) => Object.hasOwn(method, key));
 
-const hasOverloads = (entry: string): string => `${entry} may have overloads`;
-const isSeparate = (overload: string): string => `${overload} may be synchronous`;
-
-/** Returns the entry of `learnt` for the running call: that of its overload if it has one, or else that of its method. */
-export function entryOfCall(
-  entry: string,
-  given: readonly unknown[],
-  learnt: ReadonlyMap<string, unknown>,
-  captureSite: () => Site,
-): string {
-  // Formatting a stack is slow, so other methods skip it.
-  if (!learnt.has(hasOverloads(entry))) return entry;
-  const overload = overloadAt(captureSite(), { entry, given });
-  return learnt.has(isSeparate(overload)) ? overload : entry;
-}
-
-/** Whether a function has ignored a call that may be synchronous. A run that passes needs proof, because a repetition is visible. */
-export const mayBeSynchronous = ({ promise, operation }: PredictedCall, outcome: Outcome): boolean =>
-  WatchedPromise.isIgnored(promise) && !(operation.hasReturnedPromise ?? "value" in outcome);
-
-/** Returns the entries of `learnt` that make the mistaken calls of a run direct, until they return a promise themselves. */
+/** Returns the keys to add to `TestDeployment.learnt` for the calls that a run may wrongly have made operations. */
 export function overloadsIn(
   calls: readonly PredictedCall[],
-  { awaitedForms }: OverloadMemory,
-  outcome: Outcome,
+  { awaitedSignatures }: OverloadMemory,
+  hasFailed: boolean,
 ): string[] {
-  // The first run of a replay cannot tell which calls its fault has kept from their `await`.
-  if (awaitedForms === undefined) return [];
-  for (const call of calls.filter(({ promise }) => !WatchedPromise.isIgnored(promise))) {
-    const form = formOf(call);
-    awaitedForms.set(form, awaitedForms.get(form) || call.operation.hasReturnedPromise === false);
-  }
-  const isTypeError = "error" in outcome && isError(outcome.error) && outcome.error.name === "TypeError";
-  function needsAwait(call: PredictedCall): boolean {
-    const wasSynchronous = awaitedForms!.get(formOf(call));
-    // A fault may have skipped the `await`. Making the call direct would move that fault, and could hide a failure.
-    if (wasSynchronous) return true;
-    // A cache or a mock returns a promise only sometimes. Only a misuse of the promise suggests another kind of result.
-    return !isTypeError && (wasSynchronous === false || isMock(call.method));
+  for (const call of calls)
+    if (!WatchedPromise.isIgnored(call.promise)) awaitedSignatures?.add(signatureOf(call));
+  function isMistaken(call: PredictedCall): boolean {
+    const { promise, operation, scope, method } = call;
+    if (!WatchedPromise.isIgnored(promise) || operation.hasReturnedPromise) return false;
+    // A test can count its runs, so a run that passes is repeated only if it has certainly gone wrong.
+    if (!hasFailed) return misread.has(promise) && operation.hasReturnedPromise === false;
+    if (misread.has(promise) && !scope.hasLeftOperation) return true;
+    // A cache or a mock returns a promise only sometimes, so its caller has forgotten an `await`, or a fault has skipped it.
+    return awaitedSignatures?.has(signatureOf(call)) === false && !isMock(method);
   }
   return calls
-    .filter((call) => mayBeSynchronous(call, outcome) && !needsAwait(call))
-    .flatMap((call) => [hasOverloads(call.entry), isSeparate(overloadAt(call.operation.site, call))]);
+    .filter(isMistaken)
+    .flatMap((call) => [call.entry + HAS_OVERLOADS, overloadAt(call.operation.site, call) + IS_SEPARATE]);
 }

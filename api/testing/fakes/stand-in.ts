@@ -15,7 +15,7 @@ import { mayWait, sourceOf } from "./identity/method-source.ts";
 import { withRelays } from "./listeners.ts";
 import { CallbackStyle, callsBackEntry, noteCall, noticingHandler } from "./node-callbacks.ts";
 import { FRAMES, Operation } from "./operation.ts";
-import { entryOfCall } from "./overloads.ts";
+import { entryOfCall, noticeMisreads } from "./overloads.ts";
 import {
   hasPendingPromise,
   isAwaitedStream,
@@ -364,7 +364,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
   if (part.isIndirect && !services.usesV3()) return direct();
   const { learnt, hasOperations } = services;
   const ofMethod = part.sharesName ? `${name} ${sourceOf(current() as Method)}` : name;
-  const entry = entryOfCall(ofMethod, passed, learnt, () => captureSite(FRAMES));
+  const entry = entryOfCall({ entry: ofMethod, given: passed }, learnt, () => captureSite(FRAMES));
   const [chained, lazy] = [`${entry}() is chained`, `${entry}() is lazy`];
   const callsBack = callsBackEntry(entry, given);
   const isNodeStyle = callsBack !== undefined && learnt.has(callsBack);
@@ -385,8 +385,11 @@ function callMethod(part: Part, passed: unknown[]): unknown {
       originalOf: (value) => originalOf(value, part),
     });
     const promise = operation.start(given);
-    if (entry === ofMethod && !isAsync(current()))
-      services.predictedCalls.push({ entry, method: current() as Method, given: passed, promise, operation });
+    if (entry === ofMethod && !isAsync(current())) {
+      const [method, { scope }] = [current() as Method, activation];
+      services.predictedCalls.push({ entry, method, given: passed, scope, promise, operation });
+      noticeMisreads(promise);
+    }
     if (callsBack !== undefined && style !== undefined)
       services.callsWithCallbacks.push({
         entry: callsBack,

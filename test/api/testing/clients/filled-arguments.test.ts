@@ -369,6 +369,16 @@ test("a test of a router keeps its result, with a warning until it sets `changes
   );
 });
 
+test("`changesArguments` also applies to a replay without `v3`", async () => {
+  const db = external("db", () => ({ save: setId }), { changesArguments: true });
+  async function f() {
+    const order = {};
+    await db.save(order);
+    return order;
+  }
+  expect(await runOnce({ f }, (cluster) => cluster.call("f"), { replay: "seed 1, v2" })).toEqual({ id: 7 });
+});
+
 test("a field that leads into the client stays there", async () => {
   const save = inLibrary(async (order) => void Object.assign(order, { id: 7, client: { send() {} } }));
   const db = external("db", () => ({ save }));

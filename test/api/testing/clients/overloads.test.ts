@@ -1,5 +1,6 @@
 /** One method may return a promise for some arguments and a synchronous result for others, as Level's `batch` does. */
 
+import { inspect } from "node:util";
 import { checkEveryFault, external, runOnce } from "bokisim/testing";
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
@@ -42,6 +43,7 @@ const USES = {
   builder: [(db) => db.batch().put("d").put("e").write(), 1],
   named: [(db) => db.batch("chained").put("f").write(), 1],
   query: [(db) => db.batch("query").where("g"), 1],
+  oneLine: [(db) => db.batch("m").then(() => db.batch("chained").put("n").write()), 2],
   getter: [(db) => db.batch(null).count, 0],
   setter: [(db) => void db.batch(5), 0],
   flagOff: [(db) => batchWith(db, false), 1],
@@ -119,6 +121,13 @@ test("an overload that only a fault reaches works too", async () => {
   expect(await checkEveryFault({ f }, body, { faults: ["timeout"] })).toMatchObject({ isComplete: true });
 });
 
+test("the replay of a test without a synchronous overload does not mention one", async () => {
+  const db = external("db", createDb);
+  const f = () => db.batch(["a"]).catch(async () => void db.batch("b"));
+  const search = checkEveryFault({ f }, (cluster) => cluster.call("f"), { faults: ["timeout"] });
+  await expect(search).rejects.toThrow(/never awaits db\.batch.*replay: "seed 1, v3, timeout/s);
+});
+
 test("a passing test gets no further run", async () => {
   const db = external("db", createDb);
   const f = vi.fn(async () => {
@@ -157,7 +166,7 @@ test.each([
   const cache = external("cache", create);
   async function f() {
     await cache.get("a");
-    cache.get(...given);
+    return cache.get(...given).key;
   }
   await expect(runOnce({ f }, (cluster) => cluster.call("f"))).rejects.toThrow("never awaits cache.get(...)");
 });
@@ -171,6 +180,33 @@ test("a `runOnce` that passes gets no further run", async () => {
   });
   await runOnce({ f: () => f() }, (cluster) => expect(cluster.call("f")).rejects.toThrow("declined"));
   expect(f).toHaveBeenCalledTimes(2);
+});
+
+test("a builder works although another line awaits the same call", async () => {
+  const db = external("db", createDb);
+  async function f() {
+    await db.batch(["a"]);
+    await (await db.batch()).put("b").write();
+    return db.batch().put("c").write();
+  }
+  expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toBe(3);
+});
+
+test("a search and a replay that skip the `await` of a cache hit get no further run", async () => {
+  const cache = external("cache", createCache);
+  const f = vi.fn(async () => {
+    await cache.get("a");
+    const hit = cache.get("a", 1);
+    inspect(hit);
+    await cache.put();
+    await cache.put();
+    throw new Error("declined");
+  });
+  const body = (cluster) => cluster.call("f").catch(() => {});
+  await checkEveryFault({ f: () => f() }, body, { faults: [], runs: 2 });
+  expect(f).toHaveBeenCalledTimes(3);
+  await runOnce({ f: () => f() }, body, { replay: "seed 1, v3, crash after f#1.4" });
+  expect(f).toHaveBeenCalledTimes(5);
 });
 
 test("a replay that stops a function before its `await` gets no further run", async () => {
@@ -201,6 +237,7 @@ test("a call that a function awaits later stays an operation, even if a crash co
   const search = checkEveryFault({ f }, body, { faults: ["crash"] });
   const { message } = await search.catch((error) => error);
   expect(message).toContain("db.batch(null)");
+  expect(message).not.toContain("overloads,");
   const replay = /replay: "(.+?)"/.exec(message)[1];
   await expect(checkEveryFault({ f }, body, { replay })).rejects.toThrow("db.batch(null)");
 });
