@@ -9,6 +9,7 @@ import { isError } from "../../models/system/user-code/error-details.ts";
 import { framesOfUser, sourceLineOf } from "../../models/system/user-code/source-line.ts";
 import { USER_CODE_ERROR } from "../../models/system/user-code/user-code-error.ts";
 import type { TestDeployment } from "./deployment.ts";
+import { KEEPS_ORDER } from "./fakes/call-order.ts";
 import { hasSynchronousOverloads } from "./fakes/overloads.ts";
 import type { Run } from "./run.ts";
 import { formatSchedule } from "./schedule.ts";
@@ -70,7 +71,16 @@ export function replayOf(
     monitor.injected.some(({ fault }) => isSamePoint(fault, each)),
   );
   const hasOverloads = hasSynchronousOverloads(deployment.learnt);
-  return `{ replay: ${JSON.stringify(formatSchedule({ ...schedule, faults, isPeriodic: wasPeriodic, isBeforeV3: !needsV3, hasOverloads }, deployment))} }`;
+  const keepsOrder = deployment.learnt.has(KEEPS_ORDER);
+  const replayed = {
+    ...schedule,
+    faults,
+    isPeriodic: wasPeriodic,
+    isBeforeV3: !needsV3,
+    hasOverloads,
+    keepsOrder,
+  };
+  return `{ replay: ${JSON.stringify(formatSchedule(replayed, deployment))} }`;
 }
 
 export function failureOf(run: Run, deployment: TestDeployment, context: FailureContext): Error {

@@ -13,7 +13,7 @@ import type { InjectedFault, TestOptions } from "./types.ts";
 const QUICK_FAILURES = 20;
 const TIMEOUT_NANOS_MAX: Nanos = 45 * SECOND;
 
-interface Outage {
+export interface Outage {
   readonly service: string;
   readonly fromNanos: Nanos;
   /** Infinite if the outage lasts until the body ends it. */
@@ -67,16 +67,20 @@ export class Outages {
     );
   }
 
-  /** Returns the time after which a request fails, or undefined if its service is up. `withoutFaults` suspends only the search's outages. */
-  timeoutOf(service: string, nowNanos: Nanos, isSuspended: boolean): Nanos | undefined {
-    for (const [outage, count] of this.failures) {
-      if (outage.service !== service || nowNanos < outage.fromNanos || nowNanos >= outage.untilNanos)
-        continue;
-      if (outage.isOfBody) return TIMEOUT_NANOS;
-      if (isSuspended) continue;
-      this.failures.set(outage, count + 1);
-      return Math.min(TIMEOUT_NANOS_MAX, TIMEOUT_NANOS * 2 ** Math.max(0, count - QUICK_FAILURES));
+  /** Returns the outage that keeps a service down now. `withoutFaults` suspends only the search's outages. */
+  activeFor(service: string, nowNanos: Nanos, isSuspended: boolean): Outage | undefined {
+    for (const outage of this.failures.keys()) {
+      const isActive = nowNanos >= outage.fromNanos && nowNanos < outage.untilNanos;
+      if (outage.service === service && isActive && (outage.isOfBody || !isSuspended)) return outage;
     }
     return undefined;
+  }
+
+  /** Counts a request that an outage fails, and returns the time after which it fails. */
+  timeoutOf(outage: Outage): Nanos {
+    if (outage.isOfBody) return TIMEOUT_NANOS;
+    const count = this.failures.get(outage)!;
+    this.failures.set(outage, count + 1);
+    return Math.min(TIMEOUT_NANOS_MAX, TIMEOUT_NANOS * 2 ** Math.max(0, count - QUICK_FAILURES));
   }
 }

@@ -9,6 +9,7 @@ import { streamFor } from "../../sim/random/streams.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import { clusterOf } from "./cluster.ts";
 import type { TestDeployment } from "./deployment.ts";
+import { KEEPS_ORDER, type OrderedRun, withProgramOrder } from "./fakes/call-order.ts";
 import { serviceNames } from "./fakes/external.ts";
 import type { Bypass } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
@@ -54,8 +55,10 @@ export interface Run extends RunWithWrappers {
   readonly remedies: Remedies;
   /** See `CopiedEmitters`. */
   readonly lostSubscriptions: readonly string[];
-  /** See `Fills.warnings`. */
-  readonly guessedChanges: readonly string[];
+  /** The warnings of `Fills` and `CallOrder`. */
+  readonly guesses: readonly string[];
+  readonly overtaker: OrderedRun["overtaker"];
+  readonly toleratedError: OrderedRun["toleratedError"];
   /** Whether a function has given a method a callback and has ignored its promise. */
   readonly mayHaveNodeStyle: boolean;
   /** See `overloadsIn`. */
@@ -75,11 +78,21 @@ const REPEATS_MAX = 50;
  * An error of the test is the run's outcome. The run is abandoned if its work exceeds `workMax`
  * during a long fault.
  */
-export async function runBody(
+export function runBody(
   deployment: TestDeployment,
   body: Body,
   schedule: Schedule,
   workMax = Infinity,
+): Promise<Run> {
+  if (schedule.keepsOrder) deployment.learnt.set(KEEPS_ORDER, []);
+  return withProgramOrder(() => runWithRemedies(deployment, body, schedule, workMax), deployment.learnt);
+}
+
+async function runWithRemedies(
+  deployment: TestDeployment,
+  body: Body,
+  schedule: Schedule,
+  workMax: number,
 ): Promise<Run> {
   const run = (bypass: Bypass): Promise<Run> => runUntilLearnt(deployment, body, schedule, workMax, bypass);
   const result = await withRemedies(
@@ -91,7 +104,7 @@ export async function runBody(
   for (const entries of [result.stuckCallbacks, result.overloads]) {
     const untried = entries.filter((entry) => !deployment.learnt.has(entry));
     for (const entry of untried) deployment.learnt.set(entry, []);
-    if (untried.length > 0) return runBody(deployment, body, schedule, workMax);
+    if (untried.length > 0) return runWithRemedies(deployment, body, schedule, workMax);
   }
   const lost = result.lostSubscriptions.map(
     (subscription) =>
@@ -99,7 +112,7 @@ export async function runBody(
   );
   return {
     ...result,
-    wrapperWarnings: [...(result.wrapperWarnings ?? []), ...lost, ...result.guessedChanges],
+    wrapperWarnings: [...(result.wrapperWarnings ?? []), ...lost, ...result.guesses],
   };
 }
 
@@ -196,6 +209,7 @@ function attempt(
     (mayRepeat && !deployment.learnt.has(KEEPS_DELAYS) && hasMissedEvent());
   const mayVary = [scope, services.scope, ...scopes].some((each) => each.mayVary);
   const { wasPeriodic } = cluster;
+  const isUndisturbed = !deployment.runsOnce && schedule.faults.length === 0 && !schedule.hasDelays;
   return {
     run: {
       ...end,
@@ -211,13 +225,15 @@ function attempt(
       sawWrapper: services.callbacks.sawWrapper,
       interruptedFake,
       warnings: [...services.warnings],
-      cautions: [...services.cautions],
+      cautions: [...services.cautions, ...services.order.cautions.values()],
       hasConcurrentCalls: cluster.hasConcurrentCalls,
       mayVary,
       omission,
       remedies: services.remedies,
       lostSubscriptions: [...lostSubscriptions],
-      guessedChanges: [...services.fills.warnings.values()],
+      guesses: [...services.fills.warnings.values(), ...services.order.warnings.values()],
+      overtaker: services.order.overtaker,
+      toleratedError: isUndisturbed ? [...callErrors.values()].find(Boolean) : undefined,
       stuckCallbacks: stuckIn(services.callsWithCallbacks),
       mayHaveNodeStyle: services.callsWithCallbacks.some(isIgnored),
       overloads: overloadsIn(services.predictedCalls, deployment, "error" in end.outcome),

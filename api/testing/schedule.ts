@@ -29,6 +29,8 @@ export interface Schedule {
   readonly isBeforeV3?: boolean;
   /** Whether a replay must first find the synchronous overloads of fakes, because its faults do not count their calls. */
   readonly hasOverloads?: boolean;
+  /** Whether a replay uses program order, as its search did. See `CallOrder`. */
+  readonly keepsOrder?: boolean;
   readonly faults: readonly OperationFault[];
   /** The waits of the body end no earlier than this. Such a run is only compared with another, and has no text. */
   readonly waits?: WaitEnds;
@@ -36,7 +38,7 @@ export interface Schedule {
 
 /** For example `seed 1, crash after order#1.6`: a crash after request 6 of the first execution of `order`. */
 export function formatSchedule(
-  { seed, hasDelays, isSpread, isPeriodic, isBeforeV3, hasOverloads, faults }: Schedule,
+  { seed, hasDelays, isSpread, isPeriodic, isBeforeV3, hasOverloads, keepsOrder, faults }: Schedule,
   { nameOf }: TestDeployment,
 ): string {
   const placed = faults.map(
@@ -47,6 +49,7 @@ export function formatSchedule(
     `seed ${seed}`,
     isBeforeV3 ? !isPeriodic && "v2" : "v3",
     hasOverloads && "overloads",
+    keepsOrder && "ordered",
     hasDelays && "delays",
     isSpread && "spread",
     ...placed,
@@ -66,7 +69,7 @@ export function parseSchedule(text: string, { functions }: TestDeployment): Sche
   const [first = "", ...parts] = String(text).split(", ");
   if (!/^seed \d+$/.test(first)) throw invalid();
   const faults = parts
-    .filter((part) => !["v2", "v3", "overloads", "delays", "spread"].includes(part))
+    .filter((part) => !["v2", "v3", "overloads", "ordered", "delays", "spread"].includes(part))
     .map((part) => {
       const [, kind, when, name = "", call, operation, length] = FAULT.exec(part) ?? [];
       // Call 0 is the test's client, whose calls can only be duplicated.
@@ -89,6 +92,7 @@ export function parseSchedule(text: string, { functions }: TestDeployment): Sche
     isPeriodic: !parts.includes("v2") && !parts.includes("v3"),
     isBeforeV3: !parts.includes("v3"),
     ...(parts.includes("overloads") && { hasOverloads: true }),
+    ...(parts.includes("ordered") && { keepsOrder: true }),
     faults,
   };
 }

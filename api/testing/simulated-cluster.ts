@@ -22,6 +22,7 @@ import { TABLES, type TestDeployment } from "./deployment.ts";
 import { Services } from "./fakes/services.ts";
 import { suspendHeartbeats } from "./heartbeats.ts";
 import { fillTables, resolveKeys } from "./initial-tables.ts";
+import type { Outage } from "./outages.ts";
 import { Restarts } from "./restarts.ts";
 import type { Schedule } from "./schedule.ts";
 import type { Activity } from "./settle.ts";
@@ -101,6 +102,8 @@ export class SimulatedCluster implements Activity {
       late: Math.min(stall, SECOND),
       lag: LAG_NANOS,
     };
+    const outageOf = (service: string): Outage | undefined =>
+      this.faults.outages.activeFor(service, simulation.nowNanos, this.monitor.suspensions > 0);
     this.monitor = new OperationMonitor(simulation, {
       faults: faults.map((fault) => ({ forNanos: lengths[fault.kind] ?? 0, ...fault })),
       records: true,
@@ -108,8 +111,11 @@ export class SimulatedCluster implements Activity {
       onFault: (fault, process, request) => this.place(fault, process, request as FunctionRequest),
       test: {
         isLost: (instance, request) => this.restarts.isLost(instance, request),
-        timeoutOf: (service) =>
-          this.faults.outages.timeoutOf(service, simulation.nowNanos, this.monitor.suspensions > 0),
+        timeoutOf: (service) => {
+          const outage = outageOf(service);
+          return outage && this.faults.outages.timeoutOf(outage);
+        },
+        isDown: (service) => outageOf(service) !== undefined,
         onDeath: () => this.restarts.wake(),
         pickEngine: (engines) =>
           isSpread && this.monitor.suspensions === 0
@@ -126,7 +132,7 @@ export class SimulatedCluster implements Activity {
       onChange: (atNanos) => this.expectChange(atNanos),
     });
     this.restarts = new Restarts(simulation, this.monitor.trace!, workflows, () => this.faults.isDisturbed);
-    this.services = new Services(simulation, this.monitor.trace!, deployment.learnt, isBeforeV3);
+    this.services = new Services(simulation, this.monitor, deployment.learnt, isBeforeV3);
     this.heartbeatsUntilNanos = isPeriodic ? Infinity : startUpNanos + PERIODIC_NANOS;
     simulation.addObserver((_, observed) => this.log.observe(observed));
     simulation.recorder.deferHistograms();

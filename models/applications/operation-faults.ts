@@ -81,6 +81,7 @@ export function beginMonitored<Context>(
   const traced = monitorOf(place).trace?.begin(method, call, request);
   if (traced === undefined) return;
   traced.process = place.out.self;
+  traced.latest = callOf(place);
   traced.note(() => {
     const { input = undefined, part = undefined } = invocationIn(value) ?? { input: value };
     if (part !== undefined && part.task !== "run") return `starts, to ${part.task} its part of a transaction`;
@@ -164,6 +165,27 @@ export function issueMonitored<Context>(
     return inject(place, task, fault, request, issue);
   place.execution.tasks[task]!.pendingFault = { next: "inject", request, fault };
   return issueRequest(place, task, request);
+}
+
+/** Predicts which requests `issueMonitored` will not drop, if a call issues them together now. */
+export function survivingRequests(
+  monitor: OperationMonitor,
+  { latest }: TracedCall,
+  requests: readonly FunctionRequest[],
+): ReadonlySet<object> {
+  const surviving = new Set<object>();
+  const down = new Set<string | undefined>();
+  let { operation } = latest!;
+  for (const request of requests.filter(isRemote)) {
+    const service = serviceOf(request);
+    if (service !== undefined && (down.has(service) || monitor.test?.isDown(service))) continue;
+    const fault = monitor.plannedAt({ ...latest!, operation: ++operation });
+    const kind = fault?.when === "before" ? fault.kind : undefined;
+    if (kind === "crash" || kind === "engine") break;
+    if (kind === "outage") down.add(service);
+    else if (kind !== "timeout") surviving.add(request);
+  }
+  return surviving;
 }
 
 /** Returns the result that the program gets in place of the one that has arrived, or undefined for none yet. */

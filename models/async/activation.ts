@@ -85,6 +85,11 @@ export class Activation {
     activations.set(scope, this);
   }
 
+  /** The requests that will leave at the end of this turn. Each turn has its own list. */
+  get unsent(): AnyRequest["start"] {
+    return this.start;
+  }
+
   /** Runs a generator to its end. Only its end, and async code that it waits for, go through the event loop. */
   drive(steps: FunctionSteps<unknown>, done: (outcome: Outcome) => void): void {
     const advance = (result?: unknown): void => {

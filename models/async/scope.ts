@@ -45,6 +45,11 @@ export function watchHandovers(listener: typeof onHandover): void {
 /** Returns the scope whose code is running. */
 export const runningScope = (): Scope | undefined => running;
 
+/** Lets code of another scope run within the running one's turn. The caller must switch back. */
+export function switchScope(scope: Scope | undefined): void {
+  running = scope;
+}
+
 /** An operation whose promise the code has received. */
 interface Promised {
   readonly name: string;

@@ -143,34 +143,40 @@ export class Operation implements Passer {
       this.verified(services.runningCall.run(this, () => filled.call(() => callee.call(inputs))));
     // An original callback can get the async context of its caller only through the method.
     const around: InContext | undefined = inContext ?? (this.relaysCalls ? inCaller : undefined);
-    const begin = (): void =>
-      services.track(async () => {
-        let result: unknown;
-        const outcome = await outcomeOf(async () => {
-          result = await (around ? around(call) : call());
-          return callee.received(result, false);
-        });
-        if ("error" in outcome && !this.callbackErrors.has(outcome.error))
-          services.noteError(outcome.error, callee.name);
-        if ("error" in outcome && this.hasRunCallback && EARLY_COMMIT.test((outcome.error as Error)?.name))
-          services.learnt.set(this.commitsEarly, []);
-        if (filled.collect() && (filled.isDeclared || services.usesV3())) this.filled = filled;
-        this.outcome = outcome;
-        activation.relays.delete(this.relay);
-        if (this.callbacks.length > 0)
-          services.stored.locator.noteEnded(
-            this.callbacks,
-            inputs,
-            "value" in outcome ? [result, outcome.value] : [],
-          );
-        // The end of the run has failed the callbacks, so they must not start now.
-        if (services.isOver) return;
-        // The method has not waited for these callbacks at all, so they are background work of the fake.
-        const background = this.jobs.filter(({ atNanos }) => atNanos === services.scope.nowNanos);
-        for (const job of background) void outcomeOf(job.runInFake).then(job.end);
-        this.jobs = this.jobs.filter((job) => !background.includes(job));
-        this.reply();
+    let hasBegun = false;
+    function begin(): void {
+      if (!hasBegun) {
+        hasBegun = true;
+        services.track(runMethod);
+      }
+    }
+    const runMethod = async (): Promise<void> => {
+      let result: unknown;
+      const outcome = await outcomeOf(async () => {
+        result = await (around ? around(call) : call());
+        return callee.received(result, false);
       });
+      if ("error" in outcome && !this.callbackErrors.has(outcome.error))
+        services.noteError(outcome.error, callee.name);
+      if ("error" in outcome && this.hasRunCallback && EARLY_COMMIT.test((outcome.error as Error)?.name))
+        services.learnt.set(this.commitsEarly, []);
+      if (filled.collect() && (filled.isDeclared || services.usesV3())) this.filled = filled;
+      this.outcome = outcome;
+      activation.relays.delete(this.relay);
+      if (this.callbacks.length > 0)
+        services.stored.locator.noteEnded(
+          this.callbacks,
+          inputs,
+          "value" in outcome ? [result, outcome.value] : [],
+        );
+      // The end of the run has failed the callbacks, so they must not start now.
+      if (services.isOver) return;
+      // The method has not waited for these callbacks at all, so they are background work of the fake.
+      const background = this.jobs.filter(({ atNanos }) => atNanos === services.scope.nowNanos);
+      for (const job of background) void outcomeOf(job.runInFake).then(job.end);
+      this.jobs = this.jobs.filter((job) => !background.includes(job));
+      this.reply();
+    };
     const { name, service, isOrdered, origin } = callee;
     const target = { name, service, isOrdered, isIndirect: callee.isIndirect || inContext !== undefined };
     this.caller.endListeners.add(this.close);
@@ -185,7 +191,7 @@ export class Operation implements Passer {
     inCaller: InContext,
   ): FunctionSteps<unknown> {
     try {
-      yield* this.request(target, shown, () => begin);
+      yield* this.request(target, shown, () => begin, begin);
       const ended: (readonly [Job, Outcome])[] = [];
       while (this.outcome === undefined || this.jobs.some(({ isStarted }) => !isStarted)) {
         yield* awaiting(() => inCaller(() => this.runJobs(ended)));
@@ -228,8 +234,16 @@ export class Operation implements Passer {
     });
   }
 
-  /** Waits until the method has ended or has invoked a callback. `send` returns the code that runs when the request arrives. */
-  private *request(target: ExternalTarget, shown: unknown[], send: () => () => void): FunctionSteps<void> {
+  /**
+   * Waits until the method has ended or has invoked a callback. `send` returns the code that runs when the request arrives. With
+   * `begin`, `CallOrder` can call the method earlier.
+   */
+  private *request(
+    target: ExternalTarget,
+    shown: unknown[],
+    send: () => () => void,
+    begin?: () => void,
+  ): FunctionSteps<void> {
     const { services, caller } = this;
     const request: TestRequest = {
       ...target,
@@ -243,6 +257,10 @@ export class Operation implements Passer {
         });
       },
     };
+    if (begin !== undefined) {
+      const { name, service, owner } = this.callee;
+      services.order.noteUnsent(this.activation, service, { name, request, caller, owner, begin });
+    }
     const traced = caller.operation(target.name, shown, this.site);
     if (traced !== undefined) caller.attribute(request, traced);
     if (traced !== undefined) traced.data = { given: shown.map(showData).join(", ") };

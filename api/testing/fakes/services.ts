@@ -1,9 +1,10 @@
 /** Runs the fakes of `external(...)` in one run. They have their own event loop, so they survive a caller's crash. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
+import { survivingRequests } from "../../../models/applications/operation-faults.ts";
 import { RUN_IS_OVER, Scope, watchHandovers } from "../../../models/async/scope.ts";
 import type { PendingReply } from "../../../models/functions/test-requests.ts";
-import type { OperationTrace } from "../../../models/system/operations/trace.ts";
+import type { OperationMonitor } from "../../../models/system/operations/monitor.ts";
 import { isBug, isError, networkErrors } from "../../../models/system/user-code/error-details.ts";
 import { useHeir } from "../../../scenarios/sandbox/simulated-timers.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
@@ -11,7 +12,9 @@ import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { TestDeployment } from "../deployment.ts";
 import { BorrowedMethods } from "./borrowed-methods.ts";
+import { CallOrder } from "./call-order.ts";
 import { CopiedEmitters } from "./copied-emitters.ts";
+import { EarlyTurns } from "./early-turns.ts";
 import { restoreArguments } from "./filled-arguments.ts";
 import { Fills } from "./fills.ts";
 import { Callbacks } from "./identity/callbacks.ts";
@@ -90,6 +93,7 @@ export function withServices<Value>(services: Services, code: () => Value): Valu
     );
   }
   services.borrowed.begin();
+  if (services.order.isKept) services.earlyTurns.begin();
   try {
     return code();
   } finally {
@@ -126,6 +130,8 @@ export class Services {
   readonly stored: StoredWrappers = new StoredWrappers(this.callbacks, this);
   readonly returned: ReturnedCallbacks;
   readonly fills: Fills;
+  readonly order: CallOrder;
+  readonly earlyTurns: EarlyTurns = new EarlyTurns(this);
   /** The operations that may have a Node-style callback. */
   readonly callsWithCallbacks: CallWithCallback[] = [];
   readonly predictedCalls: PredictedCall[] = [];
@@ -152,11 +158,15 @@ export class Services {
 
   constructor(
     simulation: Simulation,
-    trace: OperationTrace,
+    monitor: OperationMonitor,
     learnt: Services["learnt"],
     isBeforeV3: boolean,
   ) {
+    const trace = monitor.trace!;
     this.learnt = learnt;
+    this.order = new CallOrder(learnt, this.earlyTurns, (caller, requests) =>
+      survivingRequests(monitor, caller, requests),
+    );
     this.returned = new ReturnedCallbacks(this.callbacks, this.stored.locator, learnt);
     this.strays = new StrayCalls(
       learnt,
@@ -182,13 +192,18 @@ export class Services {
     this.inherited = new InheritedTimers(this.scope, simulation, this);
     simulation.registerControl(RUN, () => {
       this.turnTimes.delete(simulation.nowNanos);
-      this.scope.nowNanos = simulation.nowNanos;
-      this.stored.noteFakeTurn();
-      this.emitters.forwardSlots();
+      this.beginTurn();
       this.inherited.run();
       this.scope.run();
       this.schedule();
     });
+  }
+
+  /** Call it before the fakes' code runs on their own loop. */
+  beginTurn(): void {
+    this.scope.nowNanos = this.simulation.nowNanos;
+    this.stored.noteFakeTurn();
+    this.emitters.forwardSlots();
   }
 
   /** Whether a method is still running. One that hangs without a timer will have no further effect. */
@@ -265,6 +280,7 @@ export class Services {
     this.strays.end();
     this.borrowed.end();
     this.members.end();
+    this.earlyTurns.end();
     this.runningCall.disable();
     this.callbackContext.disable();
   }

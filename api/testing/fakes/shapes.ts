@@ -131,6 +131,13 @@ export function membersOf(value: object): Member[] {
   return members;
 }
 
+/** Returns the value of an own or inherited member, or undefined for a getter. */
+export function storedIn(value: object | null, key: PropertyKey): unknown {
+  if (value === null) return undefined;
+  const member = Reflect.getOwnPropertyDescriptor(value, key);
+  return member === undefined ? storedIn(Object.getPrototypeOf(value), key) : member.value;
+}
+
 export const methodsOf = (value: object): Member[] =>
   membersOf(value).filter((each) => isFunction(each.value ?? each.get));
 

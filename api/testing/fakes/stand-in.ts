@@ -59,6 +59,7 @@ import {
   partsIn,
   plainly,
   recordedBy,
+  storedIn,
   tagOf,
   viewOf,
 } from "./shapes.ts";
@@ -96,6 +97,7 @@ export function standIn(
       get: function trap(_, key) {
         part.noteUse?.();
         if (uncheckedStubs.delete(key)) return Reflect.get(current(), key);
+        if (!fields?.has(key)) beforeReading(part, key);
         const member = fields?.has(key) ? fields.get(key) : memberOf(part, key);
         if (CLASS_KEYS.includes(key) || (!isFunction(member) && runningActivation() !== undefined))
           noteBorrowing(part, trap, key);
@@ -104,21 +106,32 @@ export function standIn(
       set(_, key, value) {
         part.noteUse?.();
         if (fields?.has(key)) return Boolean(fields.set(key, value));
-        if (currentServices() !== undefined)
+        if (currentServices() !== undefined) {
+          beforeWriting(part, key, value);
           return Reflect.set(current(), key, newMember(part, key, withListeners(part, value)));
+        }
         throw new TypeError(
           `each run gets a new fake, so set ${part.name}.${String(key)} in the test's body`,
         );
       },
-      has: (_, key) => key in current(),
-      deleteProperty: (_, key) => Reflect.deleteProperty(current(), key),
+      has(_, key) {
+        beforeReading(part, key);
+        return key in current();
+      },
+      deleteProperty(_, key) {
+        beforeWriting(part, key, undefined);
+        return Reflect.deleteProperty(current(), key);
+      },
       defineProperty(_, key, member) {
         if (isFunction(member.value) && Object.hasOwn(member.value, "isSinonProxy")) uncheckedStubs.add(key);
         const value = "value" in member && { value: newMember(part, key, member.value) };
         return Reflect.defineProperty(current(), key, { ...member, ...value });
       },
       // A proxy must report `prototype` as configurable, and `promisify` fails when it copies such a property.
-      ownKeys: () => Reflect.ownKeys(current()).filter((key) => !isCallable || key !== "prototype"),
+      ownKeys() {
+        currentServices()?.order.beforeUse(part.service, `a read of the keys of ${part.name}`);
+        return Reflect.ownKeys(current()).filter((key) => !isCallable || key !== "prototype");
+      },
       getPrototypeOf: function trap() {
         noteBorrowing(part, trap);
         return Reflect.getPrototypeOf(current());
@@ -147,6 +160,23 @@ function noteBorrowing({ name, current }: Part, trap: AnyFunction, key?: Propert
   const services = currentServices();
   if (services === undefined) exposeBetweenRuns(name, current());
   else services.borrowed.expose(name, current());
+}
+
+/** Reading a method or a group of methods overtakes nothing, because only its later use acts on the fake. */
+function beforeReading({ service, name, current }: Part, key: string | symbol): void {
+  const order = currentServices()?.order;
+  if (!order?.hasUnsent(service) || typeof key === "symbol" || key === "then") return;
+  const owner = current() as object;
+  // The members of a proxy exist only when code reads them, and a getter must not run twice.
+  if (isProxy(owner)) return;
+  const value = storedIn(owner, key);
+  if (!offers(value, isFunction)) order.beforeUse(service, `a read of ${name}.${key}`);
+}
+
+function beforeWriting({ service, name, current }: Part, key: string | symbol, value: unknown): void {
+  const [order, use] = [currentServices()?.order, `a change of ${name}.${String(key)}`];
+  order?.beforeUse(service, use);
+  if (!isFunction(value)) order?.noteCommand(service, use, [current()]);
 }
 
 /** Returns the value to store in a member of a fake. The saved stand-in of that member restores it. */
@@ -405,7 +435,15 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     return promise;
   }
   if (!part.isIndirect && !hasOperations.has(service)) hasOperations.set(service, false);
+  services.order.beforeUse(service, `${name}(...)`);
   const { result, startsWork } = services.watcher.call(direct);
+  // A listener that is added early misses nothing.
+  if ((result === undefined || result === owner()) && !passed.some(isFunction))
+    services.order.noteCommand(
+      service,
+      `${name}(...)`,
+      [owner(), ...passed.map((each) => parts.get(each as object)?.current())].filter(isObject),
+    );
   if (isThenable(result) && !staysDirect && (startsWork || chainMethodsOf(result).length === 0)) {
     learnt.set(entry, chainMethodsOf(result));
     if (!startsWork && !(result instanceof Promise)) learnt.set(lazy, []);

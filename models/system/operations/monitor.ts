@@ -20,6 +20,8 @@ export interface TestHooks {
   pickEngine(engines: readonly Address[]): number | undefined;
   /** Returns the time after which a request to a service fails, or undefined if that service is up. */
   timeoutOf(service: string): Nanos | undefined;
+  /** Whether a request to a service would fail now. Unlike `timeoutOf`, this counts no failure. */
+  isDown(service: string): boolean;
   /** Called with each question that user code sends to a store. */
   onAsk(store: string, command: string, question: unknown): void;
 }
@@ -90,9 +92,14 @@ export class OperationMonitor {
 
   /** Notes a request, and returns its fault, if it has one. */
   faultAt(request: IssuedRequest): OperationFault | undefined {
+    if (this.suspensions === 0 && this.options.records) this.requests.push(request);
+    return this.plannedAt(request);
+  }
+
+  /** Returns the fault that a request would get now. */
+  plannedAt(point: OperationPoint): OperationFault | undefined {
     if (this.suspensions > 0) return undefined;
-    if (this.options.records) this.requests.push(request);
-    return this.options.faults.find((each) => each.kind !== "lag" && isSamePoint(each, request));
+    return this.options.faults.find((each) => each.kind !== "lag" && isSamePoint(each, point));
   }
 
   /** A lag leaves its request alone, so the request can have another fault too. */

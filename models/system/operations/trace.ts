@@ -107,6 +107,8 @@ export class TracedCall {
   instance: number | undefined;
   /** The operation that made the latest request, unless the clock has been read since. */
   lastOwner: TracedOperation | undefined;
+  /** The point of its latest request, which the worker updates. */
+  latest: OperationPoint | undefined;
   /** The steps that a workflow has begun. Undefined in a callee that is part of a transaction. */
   steps: number | undefined;
   /** The address of the process that runs it. */

@@ -1,0 +1,159 @@
+/**
+ * An operation reaches its fake after 1 ms, so a function's next synchronous use of that fake overtakes it, as `release` does in
+ * `try { return client.query(sql) } finally { client.release() }`. Released tests may rely on this. If it makes a run fail, the
+ * test switches to program order: such an operation then begins just before the synchronous use, unless a fault drops its request.
+ */
+
+import { type Activation, runningActivation } from "../../../models/async/activation.ts";
+import type { FunctionRequest } from "../../../models/functions/requests.ts";
+import type { Outcome, TracedCall } from "../../../models/system/operations/trace.ts";
+import { isError } from "../../../models/system/user-code/error-details.ts";
+import type { TestDeployment } from "../deployment.ts";
+import type { EarlyTurns } from "./early-turns.ts";
+
+/** The entry of `learnt` that turns program order on. */
+export const KEEPS_ORDER = "functions keep their program order";
+/** With this entry too, an operation begins equally early, but only after the function's synchronous code. */
+const IS_CONTROL = "operations are early but overtaken";
+
+/** An operation whose request the function has made in its current turn. */
+export interface UnsentOperation {
+  readonly name: string;
+  readonly request: object;
+  readonly caller: TracedCall;
+  /** Returns the object that has the method. */
+  owner(): unknown;
+  /** Calls the method, without waiting for the request to arrive. */
+  begin(): void;
+}
+
+/** Returns those of a call's next requests that no fault will drop. */
+export type Surviving = (caller: TracedCall, requests: readonly FunctionRequest[]) => ReadonlySet<object>;
+
+type Learnt = TestDeployment["learnt"];
+
+export class CallOrder {
+  /** For each command that has overtaken an operation on its own object, a warning. */
+  readonly warnings: Map<string, string> = new Map();
+  /** For each method that has begun early, a warning that only a search needs. */
+  readonly cautions: Map<string, string> = new Map();
+  private hasOvertaken = false;
+  private readonly learnt: Learnt;
+  private readonly turns: EarlyTurns;
+  private readonly surviving: Surviving;
+  /** For the requests of each turn, the operations on each service. */
+  private readonly unsent = new WeakMap<object, Map<string, UnsentOperation[]>>();
+
+  constructor(learnt: Learnt, turns: EarlyTurns, surviving: Surviving) {
+    this.learnt = learnt;
+    this.turns = turns;
+    this.surviving = surviving;
+  }
+
+  get isKept(): boolean {
+    return this.learnt.has(KEEPS_ORDER);
+  }
+
+  get overtaker(): OrderedRun["overtaker"] {
+    if (!this.hasOvertaken) return undefined;
+    return this.warnings.size > 0 ? "command" : "use";
+  }
+
+  noteUnsent({ unsent }: Activation, service: string, operation: UnsentOperation): void {
+    const services = this.unsent.get(unsent) ?? new Map<string, UnsentOperation[]>();
+    this.unsent.set(unsent, services);
+    if (!services.get(service)?.push(operation)) services.set(service, [operation]);
+  }
+
+  private operationsOn(service: string): UnsentOperation[] | undefined {
+    return this.unsent.get(runningActivation()?.unsent as object)?.get(service);
+  }
+
+  /** Whether the running function has an operation that its use of a service would overtake. */
+  hasUnsent(service: string): boolean {
+    return (this.operationsOn(service)?.length ?? 0) > 0;
+  }
+
+  /** Call it before the running code uses a fake synchronously. `use` names that call or property. */
+  beforeUse(service: string, use: string): void {
+    if (!this.hasUnsent(service)) return;
+    if (!this.isKept) {
+      this.hasOvertaken = true;
+      return;
+    }
+    const { scope, unsent } = runningActivation()!;
+    const operations = this.operationsOn(service)!.splice(0);
+    const surviving = this.surviving(
+      operations[0]!.caller,
+      unsent.map(({ request }) => request),
+    );
+    const early = operations.filter(({ request }) => surviving.has(request));
+    for (const { name } of early)
+      if (!this.cautions.has(name))
+        this.cautions.set(
+          name,
+          `${name}(...) cannot be delayed or late, because it must reach the fake before ${use}. If you can, await it first.`,
+        );
+    const begin = (): void =>
+      this.turns.run(() => {
+        for (const each of early) each.begin();
+      });
+    if (this.learnt.has(IS_CONTROL)) scope.post(begin);
+    else begin();
+  }
+
+  /**
+   * Call it after a command, which is a synchronous use that has no result. `targets` are the objects that it may have changed. A run
+   * may pass only because the command came first.
+   */
+  noteCommand(service: string, use: string, targets: readonly unknown[]): void {
+    if (this.warnings.has(use)) return;
+    const overtaken = this.operationsOn(service)?.find(({ owner }) => targets.includes(owner()));
+    if (overtaken !== undefined)
+      this.warnings.set(
+        use,
+        `${overtaken.name}(...) takes time to reach the fake, so ${use} overtakes it. If the order matters, await ${overtaken.name}(...) first.`,
+      );
+  }
+}
+
+export interface OrderedRun {
+  readonly outcome: Outcome;
+  readonly inconclusive: unknown;
+  /** Whether a synchronous use, or even a command, has overtaken an operation. */
+  readonly overtaker: "use" | "command" | undefined;
+  /** In the first runs of a search, the error of a function whose calls have all failed. Most bodies tolerate such errors. */
+  readonly toleratedError: Error | undefined;
+}
+
+/** Returns undefined unless something has gone wrong in the run. */
+function problemIn({ outcome, inconclusive, toleratedError }: OrderedRun): string | undefined {
+  if (!("error" in outcome) || inconclusive !== undefined) return toleratedError?.message;
+  return isError(outcome.error) ? outcome.error.message : typeof outcome.error;
+}
+
+/** Repeats a run that has gone wrong in program order, and keeps that order if its lack was the cause. */
+export async function withProgramOrder<Run extends OrderedRun>(
+  attempt: () => Promise<Run>,
+  learnt: Learnt,
+): Promise<Run> {
+  const run = await attempt();
+  const [problem, hasPassed] = [problemIn(run), "value" in run.outcome];
+  // A test can count its runs, so one that passes is repeated only if it would get two warnings.
+  if (problem === undefined || run.overtaker === undefined || (hasPassed && run.overtaker !== "command"))
+    return run;
+  learnt.set(KEEPS_ORDER, []);
+  const ordered = problemIn(await attempt());
+  if (ordered === undefined || (ordered !== problem && !hasPassed)) {
+    // An early operation also escapes its stall or wins a race. That must not excuse a bug, so a control run changes only the time.
+    learnt.set(IS_CONTROL, []);
+    const control = problemIn(await attempt());
+    learnt.delete(IS_CONTROL);
+    if (control !== undefined && (ordered === undefined || control === problem)) return attempt();
+  }
+  learnt.delete(KEEPS_ORDER);
+  if (hasPassed) return run;
+  // After a failure, the stand-ins must show the fakes of the reported run.
+  const repeated = await attempt();
+  return problemIn(repeated) === problem ? repeated : run;
+}
