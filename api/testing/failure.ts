@@ -64,7 +64,7 @@ export interface FailureContext {
 
 /** Returns the option that repeats a run, without the faults that the run never reached. */
 export function replayOf(
-  { schedule, monitor, wasPeriodic, needsV3 }: Run,
+  { schedule, monitor, wasPeriodic, needsV3, needsV4 }: Run,
   deployment: TestDeployment,
 ): string {
   const faults = schedule.faults.filter((each) =>
@@ -77,6 +77,7 @@ export function replayOf(
     faults,
     isPeriodic: wasPeriodic,
     isBeforeV3: !needsV3,
+    isBeforeV4: !needsV4,
     hasOverloads,
     keepsOrder,
   };

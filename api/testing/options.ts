@@ -85,13 +85,14 @@ export function expectOptions(who: string, body: unknown, options: SearchOptions
 
 /** An unknown option is only a warning, because released tests may pass any third argument to `external`. */
 export function expectServiceOptions(service: string, options: ExternalOptions): void {
-  const { changesArguments, ...others } = options ?? {};
+  const { changesArguments, singleConnection, ...others } = options ?? {};
   expectValue("changesArguments", changesArguments, BOOLEAN);
+  expectValue("singleConnection", singleConnection, BOOLEAN);
   const ignored = isRecord(options)
     ? Object.keys(others).map((name) => `the option "${name}"`)
     : ["its third argument"];
   for (const each of ignored)
     console.warn(
-      `external("${service}", ...) ignores ${each}. It accepts only { changesArguments: true } and { changesArguments: false }.`,
+      `external("${service}", ...) ignores ${each}. Its options are changesArguments and singleConnection, and each is true or false.`,
     );
 }

@@ -36,6 +36,7 @@ export interface Run extends RunWithWrappers {
   readonly wasPeriodic: boolean;
   /** See `Services`. */
   readonly needsV3: boolean;
+  readonly needsV4: boolean;
   readonly cautions: readonly string[];
   readonly hasConcurrentCalls: boolean;
   /** Whether the body passed before a long fault or a late request had had its effect. */
@@ -221,6 +222,7 @@ function attempt(
       waits: cluster.waits.ends,
       wasPeriodic,
       needsV3: services.needsV3,
+      needsV4: services.needsV4,
       wrappers: [...services.callbacks.uses, ...services.returned.uses],
       sawWrapper: services.callbacks.sawWrapper,
       interruptedFake,

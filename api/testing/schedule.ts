@@ -27,6 +27,11 @@ export interface Schedule {
    * made only such runs, so a replay string means one unless it has the word `v3`.
    */
   readonly isBeforeV3?: boolean;
+  /**
+   * Whether a request can overtake a delayed one on the same connection. Versions before 0.39 made only such runs, so a replay
+   * string means one unless it has the word `v4`, which implies `v3`.
+   */
+  readonly isBeforeV4?: boolean;
   /** Whether a replay must first find the synchronous overloads of fakes, because its faults do not count their calls. */
   readonly hasOverloads?: boolean;
   /** Whether a replay uses program order, as its search did. See `CallOrder`. */
@@ -38,16 +43,27 @@ export interface Schedule {
 
 /** For example `seed 1, crash after order#1.6`: a crash after request 6 of the first execution of `order`. */
 export function formatSchedule(
-  { seed, hasDelays, isSpread, isPeriodic, isBeforeV3, hasOverloads, keepsOrder, faults }: Schedule,
+  {
+    seed,
+    hasDelays,
+    isSpread,
+    isPeriodic,
+    isBeforeV3,
+    isBeforeV4,
+    hasOverloads,
+    keepsOrder,
+    faults,
+  }: Schedule,
   { nameOf }: TestDeployment,
 ): string {
   const placed = faults.map(
     ({ kind, when, method, call, operation, isLong, forNanos }) =>
       `${kind} ${when} ${nameOf(method)}#${call}.${operation}${isLong ? ` for ${longTime(forNanos!)}` : ""}`,
   );
+  const earlierVersion = isBeforeV3 ? !isPeriodic && "v2" : "v3";
   return [
     `seed ${seed}`,
-    isBeforeV3 ? !isPeriodic && "v2" : "v3",
+    isBeforeV4 ? earlierVersion : "v4",
     hasOverloads && "overloads",
     keepsOrder && "ordered",
     hasDelays && "delays",
@@ -69,7 +85,7 @@ export function parseSchedule(text: string, { functions }: TestDeployment): Sche
   const [first = "", ...parts] = String(text).split(", ");
   if (!/^seed \d+$/.test(first)) throw invalid();
   const faults = parts
-    .filter((part) => !["v2", "v3", "overloads", "ordered", "delays", "spread"].includes(part))
+    .filter((part) => !["v2", "v3", "v4", "overloads", "ordered", "delays", "spread"].includes(part))
     .map((part) => {
       const [, kind, when, name = "", call, operation, length] = FAULT.exec(part) ?? [];
       // Call 0 is the test's client, whose calls can only be duplicated.
@@ -85,12 +101,15 @@ export function parseSchedule(text: string, { functions }: TestDeployment): Sche
         ...long,
       } as OperationFault;
     });
+  const isBefore = (version: number): boolean =>
+    !parts.some((part) => /^v\d$/.test(part) && Number(part[1]) >= version);
   return {
     seed: Number(first.slice("seed ".length)),
     hasDelays: parts.includes("delays"),
     isSpread: parts.includes("spread"),
-    isPeriodic: !parts.includes("v2") && !parts.includes("v3"),
-    isBeforeV3: !parts.includes("v3"),
+    isPeriodic: isBefore(2),
+    isBeforeV3: isBefore(3),
+    isBeforeV4: isBefore(4),
     ...(parts.includes("overloads") && { hasOverloads: true }),
     ...(parts.includes("ordered") && { keepsOrder: true }),
     faults,

@@ -65,10 +65,8 @@ export class SimulatedCluster implements Activity {
   private nextNumber = 1;
 
   /** Builds the cluster and runs its start-up. */
-  constructor(
-    deployment: TestDeployment,
-    { seed, hasDelays, isSpread, isPeriodic, isBeforeV3 = false, faults, waits }: Schedule,
-  ) {
+  constructor(deployment: TestDeployment, schedule: Schedule) {
+    const { seed, hasDelays, isSpread, isPeriodic, faults, waits } = schedule;
     const { scenario, functions, options } = deployment;
     this.deployment = deployment;
     this.waits = new Waits(waits);
@@ -132,7 +130,7 @@ export class SimulatedCluster implements Activity {
       onChange: (atNanos) => this.expectChange(atNanos),
     });
     this.restarts = new Restarts(simulation, this.monitor.trace!, workflows, () => this.faults.isDisturbed);
-    this.services = new Services(simulation, this.monitor, deployment.learnt, isBeforeV3);
+    this.services = new Services(simulation, this.monitor, deployment.learnt, schedule);
     this.heartbeatsUntilNanos = isPeriodic ? Infinity : startUpNanos + PERIODIC_NANOS;
     simulation.addObserver((_, observed) => this.log.observe(observed));
     simulation.recorder.deferHistograms();

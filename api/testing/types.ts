@@ -88,6 +88,11 @@ export interface ExternalOptions {
    * changes of a method in `node_modules`, and only after a run has failed without them. Such a change causes a warning.
    */
   readonly changesArguments?: boolean | undefined;
+  /**
+   * Whether the client sends all requests of a function over one connection, as a Redis client does. They then arrive in order, and
+   * none is `late`. By default, only a pooled connection or a transaction keeps the order of concurrent requests.
+   */
+  readonly singleConnection?: boolean | undefined;
 }
 
 /** The options of `runOnce`. */

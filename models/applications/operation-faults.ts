@@ -134,10 +134,13 @@ export function issueMonitored<Context>(
   if (call === undefined) return issueRequest(place, task, request);
   const isContinuation = continues(place, request);
   if (!isRemote(request)) return issueRequest(place, task, request);
-  if (call.hasCrashed) return undefined;
+  if (call.hasCrashed) return void drop(request);
   const service = serviceOf(request);
   const downNanos = service === undefined ? undefined : monitorOf(place).test?.timeoutOf(service);
-  if (downNanos !== undefined) return hold(place, task, downNanos, { next: "deliver", result: TIMED_OUT });
+  if (downNanos !== undefined) {
+    drop(request);
+    return hold(place, task, downNanos, { next: "deliver", result: TIMED_OUT });
+  }
   const { isIndirect, isOrdered } = request as Partial<ExternalTarget>;
   const fault = monitorOf(place).faultAt({
     service,
@@ -229,12 +232,14 @@ function inject<Context>(
     case "engine":
     case "crash":
       callOf(place)!.hasCrashed = true;
+      if (fault.when === "before") drop(request);
       if (fault.kind === "crash") place.out.crash(0);
       return undefined;
     case "late":
     case "outage":
     case "timeout":
       if (fault.kind === "late") sendLate(place, task, request, fault.forNanos!);
+      else if (fault.when === "before") drop(request);
       return hold(place, task, TIMEOUT_NANOS, { next: "deliver", result: TIMED_OUT });
     case "pause":
     case "overlap":
@@ -247,6 +252,10 @@ function inject<Context>(
     case "primary":
       return proceed(place, task, normally);
   }
+}
+
+function drop(request: FunctionRequest | TestRequest): void {
+  if (request.op === "external") request.drop();
 }
 
 /** Sends the late request that the monitor has under `index`. */

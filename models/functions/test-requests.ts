@@ -18,8 +18,8 @@ export interface ExternalTarget {
 }
 
 export type TestRequest =
-  /** A call of a method of `external(...)`. The fake runs outside the simulated processes. */
-  | (ExternalTarget & { readonly op: "external"; send(afterNanos: Nanos): PendingReply })
+  /** A call of a method of `external(...)`. The fake runs outside the simulated processes. A fault may drop it instead of sending it. */
+  | (ExternalTarget & { readonly op: "external"; send(afterNanos: Nanos): PendingReply; drop(): void })
   /** See `TestHooks.isLost`. */
   | { readonly op: "isLost"; readonly instance: number; readonly request: number };
 

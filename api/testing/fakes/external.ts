@@ -4,6 +4,7 @@ import { runningActivation } from "../../../models/async/activation.ts";
 import { showValue } from "../../../models/system/operations/show-value.ts";
 import { expectServiceOptions } from "../options.ts";
 import type { ExternalOptions } from "../types.ts";
+import { declaredConnection } from "./connections.ts";
 import { currentServices, oncePerRun } from "./services.ts";
 import { isFunction, isObject, isPromise } from "./shapes.ts";
 import { standIn } from "./stand-in.ts";
@@ -55,6 +56,7 @@ export function external<Fake extends object>(
     current,
     isIndirect: false,
     isOrdered: false,
+    connection: options?.singleConnection ? declaredConnection() : undefined,
   };
   return standIn({ ...part, owner: () => undefined, holders: [], hasRun: () => hasRun }, isCallable) as Fake;
 }

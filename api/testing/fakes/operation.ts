@@ -51,6 +51,10 @@ export interface Callee extends ExternalTarget {
   readonly style?: CallbackStyle | undefined;
   /** The function that creates the fake. */
   readonly create: () => unknown;
+  /** Identifies the connection that keeps the order of its requests, if there is one. */
+  readonly connection?: object | undefined;
+  /** The same for the end of a callback, which must follow the requests of its transaction. */
+  readonly transaction?: object | undefined;
   /** See `ExternalOptions`. */
   readonly changesArguments: boolean | undefined;
   /** Returns the object that has the method. */
@@ -177,7 +181,8 @@ export class Operation implements Passer {
       this.jobs = this.jobs.filter((job) => !background.includes(job));
       this.reply();
     };
-    const { name, service, isOrdered, origin } = callee;
+    const { name, service, origin } = callee;
+    const isOrdered = callee.isOrdered || callee.connection !== undefined;
     const target = { name, service, isOrdered, isIndirect: callee.isIndirect || inContext !== undefined };
     this.caller.endListeners.add(this.close);
     const steps = this.steps(target, origin?.given ?? given, begin, inCaller);
@@ -235,8 +240,8 @@ export class Operation implements Passer {
   }
 
   /**
-   * Waits until the method has ended or has invoked a callback. `send` returns the code that runs when the request arrives. With
-   * `begin`, `CallOrder` can call the method earlier.
+   * Waits until the method has ended or has invoked a callback. `send` returns the code that runs when the request arrives. Only the
+   * first request has `begin`, with which `CallOrder` can call the method earlier.
    */
   private *request(
     target: ExternalTarget,
@@ -244,21 +249,25 @@ export class Operation implements Passer {
     send: () => () => void,
     begin?: () => void,
   ): FunctionSteps<void> {
-    const { services, caller } = this;
+    const { services, caller, callee } = this;
+    const connection = begin === undefined ? callee.transaction : callee.connection;
+    const place = connection && services.connections.enqueue(caller, connection, () => send()());
     const request: TestRequest = {
       ...target,
       op: "external",
+      drop: () => place?.drop(),
       send: (nanos) => {
         const arrive = send();
-        return services.send(nanos, (reply) => {
+        const deliver = (reply: () => void): void => {
           this.reply = reply;
           arrive();
           if (this.outcome !== undefined || this.jobs.length > 0) reply();
-        });
+        };
+        return services.send(nanos, place ? (reply) => place.arrive(() => deliver(reply)) : deliver);
       },
     };
     if (begin !== undefined) {
-      const { name, service, owner } = this.callee;
+      const { name, service, owner } = callee;
       services.order.noteUnsent(this.activation, service, { name, request, caller, owner, begin });
     }
     const traced = caller.operation(target.name, shown, this.site);
@@ -281,11 +290,14 @@ export class Operation implements Passer {
 
   /** Fails the callbacks for which the fake waits, so that it can roll back. */
   private readonly close = (): void => {
+    const { services, caller, callee } = this;
     this.isClosed = true;
-    this.caller.endListeners.delete(this.close);
+    caller.endListeners.delete(this.close);
     for (const job of this.jobs.splice(0)) {
-      const error = disconnection(`the caller of ${this.callee.name}(...)`);
-      this.services.send(0, () => job.end({ error }));
+      const error = disconnection(`the caller of ${callee.name}(...)`);
+      const end = (): void => job.end({ error });
+      const place = callee.transaction && services.connections.enqueue(caller, callee.transaction, end);
+      services.send(0, place ? () => place.arrive(end) : end);
     }
   };
 

@@ -23,7 +23,15 @@ import type { Snapshot } from "./snapshot.ts";
 export interface Part
   extends Pick<
     Callee,
-    "service" | "name" | "create" | "changesArguments" | "owner" | "isIndirect" | "isOrdered" | "origin"
+    | "service"
+    | "name"
+    | "create"
+    | "changesArguments"
+    | "owner"
+    | "isIndirect"
+    | "isOrdered"
+    | "connection"
+    | "origin"
   > {
   current(): unknown;
   /** Each returns one of the objects through which code has reached this part. */

@@ -11,8 +11,10 @@ import { streamFor } from "../../../sim/random/streams.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { TestDeployment } from "../deployment.ts";
+import type { Schedule } from "../schedule.ts";
 import { BorrowedMethods } from "./borrowed-methods.ts";
 import { CallOrder } from "./call-order.ts";
+import { Connections } from "./connections.ts";
 import { CopiedEmitters } from "./copied-emitters.ts";
 import { EarlyTurns } from "./early-turns.ts";
 import { restoreArguments } from "./filled-arguments.ts";
@@ -131,6 +133,7 @@ export class Services {
   readonly returned: ReturnedCallbacks;
   readonly fills: Fills;
   readonly order: CallOrder;
+  readonly connections: Connections = new Connections(this);
   readonly earlyTurns: EarlyTurns = new EarlyTurns(this);
   /** The operations that may have a Node-style callback. */
   readonly callsWithCallbacks: CallWithCallback[] = [];
@@ -141,7 +144,10 @@ export class Services {
   readonly cautions: Set<string> = new Set();
   /** Whether the run so far differs from that of the same schedule with `isBeforeV3`. */
   needsV3 = false;
+  /** The same for `isBeforeV4`. */
+  needsV4 = false;
   private readonly isBeforeV3: boolean;
+  private readonly isBeforeV4: boolean;
   /** For each service that functions have called: whether they have called an async method. */
   readonly hasOperations: Map<string, boolean> = new Map();
   /** The number of the fakes' methods that have begun and not ended. */
@@ -160,7 +166,7 @@ export class Services {
     simulation: Simulation,
     monitor: OperationMonitor,
     learnt: Services["learnt"],
-    isBeforeV3: boolean,
+    { isBeforeV3 = false, isBeforeV4 = false }: Pick<Schedule, "isBeforeV3" | "isBeforeV4">,
   ) {
     const trace = monitor.trace!;
     this.learnt = learnt;
@@ -187,6 +193,7 @@ export class Services {
     this.remedies = new Remedies(learnt);
     this.wakeUps = new WakeUps(simulation, trace);
     this.isBeforeV3 = isBeforeV3;
+    this.isBeforeV4 = isBeforeV4;
     this.simulation = simulation;
     this.scope = new Scope("an external service", () => streamFor(simulation.seed, "external services"));
     this.inherited = new InheritedTimers(this.scope, simulation, this);
@@ -220,6 +227,11 @@ export class Services {
   /** Whether the run has the behaviour that `Schedule.isBeforeV3` turns off. Call it only where that matters. */
   usesV3(): boolean {
     return (this.needsV3 = !this.isBeforeV3);
+  }
+
+  /** The same for `Schedule.isBeforeV4`. */
+  usesV4(): boolean {
+    return (this.needsV4 = !this.isBeforeV4);
   }
 
   /** Whether a method that may wait for a callback gets the original, because no wrapper could be replaced later. */

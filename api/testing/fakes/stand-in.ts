@@ -9,6 +9,7 @@ import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { CLASS_KEYS, exposeBetweenRuns, mayBorrow } from "./borrowed-methods.ts";
+import { beginsTransaction } from "./connections.ts";
 import { holdsListeners } from "./copied-emitters.ts";
 import { internalsOf } from "./identity/internals.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
@@ -274,6 +275,7 @@ function received(part: Part, value: unknown, services: Services): unknown {
     noteUse: undefined,
     isIndirect,
     isOrdered: part.isOrdered || isConnection(each),
+    connection: part.connection ?? (isConnection(each) ? (each as object) : undefined),
   });
   if (offers(value, isAsync))
     return services.returned.shown(value, part) ?? standIn(partFor(value, part.isIndirect));
@@ -406,12 +408,18 @@ function callMethod(part: Part, passed: unknown[]): unknown {
       callsBack === undefined
         ? undefined
         : new CallbackStyle(current() as Method, passed, services.remedies.deliveries);
+    const transaction = part.connection ?? (beginsTransaction(name.slice(service.length)) ? {} : undefined);
     const operation = new Operation(services, activation, {
       ...part,
+      transaction,
       style,
       call,
       received: (value, isArgument) =>
-        received(isArgument ? argumentOf(part) : resultOf(part), value, services),
+        received(
+          isArgument ? { ...argumentOf(part), connection: transaction } : resultOf(part),
+          value,
+          services,
+        ),
       originalOf: (value) => originalOf(value, part),
     });
     const promise = operation.start(given);

@@ -1,0 +1,180 @@
+/** The requests of one function on one connection arrive in order, whatever delays them. */
+
+import { checkEveryFault, external, runOnce } from "bokisim/testing";
+import fc from "fast-check";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+
+beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
+afterEach(() => void vi.restoreAllMocks());
+
+const numRuns = Number(process.env.CONNECTION_RUNS ?? 25);
+const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+const replayIn = ({ message }) => message.match(/replay: "([^"]+)"/)[1];
+
+/** The log has the number of each query, and Infinity for the end of a transaction. */
+function createDb() {
+  const log = [];
+  const query = async (number) => void log.push(number);
+  async function within(callback, client) {
+    try {
+      return await callback(client);
+    } finally {
+      log.push(Infinity);
+    }
+  }
+  return {
+    log,
+    query,
+    connect: async () => ({ query, release() {} }),
+    start: async () => ({ query, async rollback() {} }),
+    $transaction: async (callback) => await within(callback, { query }),
+    begin: async (callback) => await within(callback, { table: () => ({ query }) }),
+    session: async () => ({ query }),
+    withClient: async (callback) => await callback({ query }),
+  };
+}
+
+/** Each passes the function that sends a query to `use`. */
+const ORDERED = {
+  pooled: async (db, use) => use((await db.connect()).query),
+  started: async (db, use) => use((await db.start()).query),
+  transaction: (db, use) => db.$transaction(async (tx) => await use(tx.query)),
+  builder: (db, use) => db.begin(async (tx) => await use((number) => tx.table().query(number))),
+  declared: (db, use) => use(db.query),
+};
+const UNORDERED = {
+  direct: ORDERED.declared,
+  session: async (db, use) => use((await db.session()).query),
+  callback: (db, use) => db.withClient(async (client) => await use(client.query)),
+  twoConnections: async (db, use) => {
+    const clients = [await db.connect(), await db.connect()];
+    return use((number) => clients[number % 2].query(number));
+  },
+};
+
+/** A function waits for a batch of queries, waits only for 100 ms, or does not wait. */
+const WAITS = {
+  all: (sent) => Promise.allSettled(sent),
+  deadline: (sent) => Promise.race([Promise.allSettled(sent), sleep(100)]),
+  none: (sent) => Promise.race([Promise.allSettled(sent), null]),
+};
+const batches = fc.array(
+  fc.record({ size: fc.integer({ min: 1, max: 3 }), wait: fc.constantFrom(...Object.keys(WAITS)) }),
+  {
+    minLength: 1,
+    maxLength: 2,
+  },
+);
+
+function testOf(shape, program, singleConnection) {
+  const db = external("db", createDb, { singleConnection });
+  async function send(query) {
+    let number = 0;
+    for (const { size, wait } of program)
+      await WAITS[wait](Array.from({ length: size }, () => query(number++)));
+  }
+  async function logAfter(cluster) {
+    await cluster.call("f").catch(() => {});
+    await cluster.settle();
+    await cluster.sleep("2s");
+    return [...db.log];
+  }
+  return { functions: { f: async () => void (await shape(db, send)) }, logAfter };
+}
+
+function search(shape, program, options, singleConnection = shape === ORDERED.declared) {
+  const { functions, logAfter } = testOf(shape, program, singleConnection);
+  async function body(cluster) {
+    const log = await logAfter(cluster);
+    expect(log, "order").toEqual([...new Set(log)].sort((a, b) => a - b));
+  }
+  return checkEveryFault(functions, body, options);
+}
+
+const shapes = fc.constantFrom(...Object.values(ORDERED));
+
+test("no fault or interleaving reorders or repeats the requests of a connection", { timeout: 0 }, () =>
+  fc.assert(
+    fc.asyncProperty(
+      shapes,
+      batches,
+      async (shape, program) =>
+        void (await search(shape, program, { faults: ["crash", "timeout", "stall", "late", "outage"] })),
+    ),
+    { seed: 1, numRuns },
+  ),
+);
+
+test("a fault before a request loses exactly the requests that it prevents", { timeout: 0 }, () =>
+  fc.assert(
+    fc.asyncProperty(
+      shapes,
+      batches,
+      fc.nat(),
+      fc.constantFrom("stall", "timeout", "outage", "crash"),
+      async (shape, drawn, place, kind) => {
+        const program = [{ size: 1, wait: drawn[0].wait }, ...drawn];
+        const all = Array.from({ length: program.reduce((sum, { size }) => sum + size, 0) }, (_, i) => i);
+        const at = place % (all.length - 1);
+        const isDeclared = shape === ORDERED.declared;
+        const { functions, logAfter } = testOf(shape, program, isDeclared);
+        const replay = `seed 1, v4, ${kind} before f#1.${at + (isDeclared ? 1 : 2)}${kind === "outage" ? " for 70 min" : ""}`;
+        const log = await runOnce(functions, logAfter, { replay });
+        const queries = { stall: all, timeout: all.toSpliced(at, 1) }[kind] ?? all.slice(0, at);
+        expect(log).toEqual(
+          [ORDERED.transaction, ORDERED.builder].includes(shape) ? [...queries, Infinity] : queries,
+        );
+      },
+    ),
+    { seed: 2, numRuns: 8 * numRuns },
+  ),
+);
+
+const TWO_AT_ONCE = [{ size: 2, wait: "all" }];
+
+test.each(Object.entries(UNORDERED))("a search still reorders other requests: %s", async (_, shape) => {
+  await expect(search(shape, TWO_AT_ONCE, { faults: ["stall"] }, false)).rejects.toThrow(/^order/);
+});
+
+test("an earlier replay text still reorders a connection, unless the test has declared it", async () => {
+  const replay = "seed 1, v3, stall before f#1.2";
+  await expect(search(ORDERED.pooled, TWO_AT_ONCE, { replay })).rejects.toThrow(/^order/);
+  await search(ORDERED.declared, TWO_AT_ONCE, { replay: "seed 1, stall before f#1.1" });
+});
+
+test("a rollback after a lost commit or a crash follows the stalled query", async () => {
+  for (const fault of ["timeout", "crash"]) {
+    const db = external("db", createDb);
+    async function f() {
+      await db.$transaction(async (tx) => await WAITS.deadline([tx.query(0)])).catch(() => sleep(3000));
+    }
+    const body = async (cluster) => {
+      await cluster.call("f").catch(() => {});
+      await cluster.sleep("2s");
+      expect(db.log).toEqual([0, Infinity]);
+    };
+    await runOnce({ f }, body, { replay: `seed 1, v4, stall before f#1.2, ${fault} before f#1.3` });
+  }
+});
+
+test("the replay text has `v4` only if a request has waited for another", async () => {
+  const db = external("db", createDb);
+  async function f() {
+    const client = await db.connect();
+    const start = Date.now();
+    const waits = [0, 1].map((number) => client.query(number).then(() => Date.now() - start));
+    return (await Promise.all(waits)).every((ms) => ms > 500);
+  }
+  const body = async (cluster) => expect(await cluster.call("f"), "both waited").toBe(false);
+  const failureWith = (options) => checkEveryFault({ f }, body, options).catch((error) => error);
+  const replay = replayIn(await failureWith({ faults: ["stall"] }));
+  expect(replay).toBe("seed 1, v4, stall before f#1.2");
+  expect((await failureWith({ replay })).message).toMatch(/^both waited/);
+  expect(replayIn(await failureWith({ faults: ["timeout"] }))).toMatch(/^seed 1, v3, timeout/);
+});
+
+test("`singleConnection` must be a boolean", () => {
+  expect(() => external("db", createDb, { singleConnection: 1 })).toThrow(
+    "singleConnection must be true or false",
+  );
+});
