@@ -18,6 +18,9 @@ import { implementationOf, isObject, type Method } from "./shapes.ts";
 /** The stack must reach from a library's first promise to the method that the function has called. */
 const FRAMES = 50;
 
+/** A method may invoke a callback for each element of its argument, so the comparisons before callbacks stop at this many objects. */
+const EARLY_OBJECTS_MAX = 10_000;
+
 type Copies = ReadonlyMap<unknown, unknown>;
 
 /** For each object in the arguments, the object that the fake gets. */
@@ -25,6 +28,14 @@ export interface Sent {
   readonly copies: Copies;
   /** The objects that are shared or replaced instead, such as signals and callbacks. */
   readonly others: Copies;
+}
+
+interface Client {
+  /** Returns the method. */
+  current(): unknown;
+  readonly changesArguments: boolean | undefined;
+  /** Returns the value that the function gets for a result. */
+  received(value: unknown, isArgument: false): unknown;
 }
 
 /** For each method, whether it belongs to a library. Until that is needed, the value is the stack of its first promise. */
@@ -59,27 +70,36 @@ export function restoreArguments(): void {
 export class FilledArguments {
   /** For each copy that the fake gets, the caller's object. */
   private readonly originals = new Map<unknown, unknown>();
-  private readonly comparisons: Comparison[] = [];
+  /** The same for only those objects that really are copies, and can therefore differ. */
+  private readonly copies = new Map<object, object>();
+  private comparisons: readonly Comparison[] = [];
+  private earlyObjects = 0;
+  private readonly client: Client;
   private readonly method: Method;
   /** Whether the test has declared that the client changes its arguments. */
   readonly isDeclared: boolean;
+  /** The changes that the caller has not got yet. */
   private changes: readonly Change[] = [];
 
-  constructor(
-    method: Method,
-    given: readonly unknown[],
-    { copies, others }: Sent,
-    changesArguments: boolean | undefined,
-  ) {
-    this.method = implementationOf(method);
+  constructor(client: Client, given: readonly unknown[], { copies, others }: Sent) {
+    const { changesArguments } = client;
+    this.client = client;
+    this.method = implementationOf(client.current() as Method);
     this.isDeclared = changesArguments === true;
     if ((changesArguments ?? isOfClientLibrary(this.method)) === false) return;
     for (const [original, other] of others) this.originals.set(other, original);
-    for (const [original, copy] of copies) {
-      if (original === given || !isObject(original) || !isObject(copy)) continue;
-      this.originals.set(copy, original);
-      this.comparisons.push(comparisonOf(copy, original));
-    }
+    for (const [original, copy] of copies) if (original !== given) this.link(copy, original);
+    this.takeSnapshots();
+  }
+
+  private link(copy: unknown, original: unknown): void {
+    if (!isObject(copy) || !isObject(original)) return;
+    this.originals.set(copy, original);
+    this.copies.set(copy, original);
+  }
+
+  private takeSnapshots(): void {
+    this.comparisons = [...this.copies].flatMap((pair) => ifPossible(() => comparisonOf(...pair)));
   }
 
   /** Runs the code that calls the method, and captures the stack that shows whether the method belongs to a library. */
@@ -95,20 +115,32 @@ export class FilledArguments {
     }
   }
 
-  /** Notes what the method has changed, when that method has ended. Returns whether there is a change. */
+  /** Notes what a declared client has changed before it invokes a callback, which may read the caller's objects. */
+  collectEarly(): void {
+    if (!this.isDeclared || this.earlyObjects > EARLY_OBJECTS_MAX) return;
+    this.earlyObjects += this.copies.size;
+    if (this.collect()) this.takeSnapshots();
+  }
+
+  /** Notes what the method has changed since the snapshots. Returns whether the caller lacks a change. */
   collect(): boolean {
     const changes = this.comparisons.flatMap((compare) => ifPossible(() => compare(this.translate)).flat());
-    if (changes.length > 0 && (this.isDeclared || isOfClientLibrary(this.method))) this.changes = changes;
+    if (changes.length > 0 && (this.isDeclared || isOfClientLibrary(this.method)))
+      this.changes = [...this.changes, ...changes];
     return this.changes.length > 0;
   }
 
   /** Changes the caller's objects. */
   apply(): void {
     for (const change of this.changes) undos.push(...ifPossible(change));
+    this.changes = [];
   }
 
-  /** A value that cannot be copied leads into the client, which the caller must reach only through its stand-in. */
-  private readonly translate: Translate = (value) => {
+  /**
+   * A value that cannot be copied may lead into the client, which the caller must reach only through a stand-in. It gets such a
+   * value like a result, and only in a visible field of a declared client's argument. Libraries hide their bookkeeping.
+   */
+  private readonly translate: Translate = (value, isHidden) => {
     let isData = true;
     let made: Copies = new Map();
     const translated = detachedCopy(
@@ -119,9 +151,10 @@ export class FilledArguments {
         return this.originals.get(part) ?? (isData ? undefined : part);
       },
     );
-    if (!isData) return [];
+    if (!isData && (isHidden || !this.isDeclared)) return [];
+    if (!isData) return [this.originals.set(value, this.client.received(value, false)).get(value)];
     // A new object that the library has stored in two places is one object for the caller too.
-    for (const [part, copy] of made) this.originals.set(part, copy);
+    for (const [part, copy] of made) this.link(part, copy);
     return [translated];
   };
 }

@@ -8,7 +8,7 @@ export type Undo = () => void;
 export type Change = () => Undo;
 
 /** Returns the value that the original gets for a value in the copy, or no value if it must not get one. */
-export type Translate = (value: unknown) => unknown[];
+export type Translate = (value: unknown, isHidden?: boolean) => unknown[];
 
 /** Lists the changes that a copy has had since `comparisonOf` created this function. */
 export type Comparison = (translate: Translate) => Change[];
@@ -93,7 +93,7 @@ function comparingFields(copy: object, original: object): Comparison {
     );
     const isNew = ([key]: readonly [PropertyKey, unknown]): boolean => key === "length" || !before.has(key);
     if (Array.isArray(copy) && removed.length === 0) {
-      const added = copy.slice(before.get("length")!.value).flatMap(translate);
+      const added = copy.slice(before.get("length")!.value).flatMap((each) => translate(each));
       const isPush = added.length > 0 && changed.length === added.length + 1 && changed.every(isNew);
       if (isPush) return [() => push(original as unknown[], added)];
     }
@@ -106,7 +106,9 @@ function comparingFields(copy: object, original: object): Comparison {
     return [
       ...removed.map((key) => setting(key)),
       ...changed.flatMap(([key, { value, enumerable = false }]) =>
-        translate(value).map((value) => setting(key, { value, enumerable, writable: true })),
+        translate(value, !enumerable || typeof key === "symbol").map((value) =>
+          setting(key, { value, enumerable, writable: true }),
+        ),
       ),
     ];
   };
@@ -143,10 +145,10 @@ function comparingEntries(copy: Collection, original: Collection): Comparison {
   return (translate) => {
     const now = entriesOf(copy);
     const unmoved = unmovedIn(now, before);
-    const removed = [...before.keys()].filter((key) => !unmoved.has(key)).flatMap(translate);
+    const removed = [...before.keys()].filter((key) => !unmoved.has(key)).flatMap((key) => translate(key));
     const added = [...now]
       .filter(([key, value]) => !unmoved.has(key) || !Object.is(value, before.get(key)))
-      .map((entry) => entry.flatMap(translate))
+      .map((entry) => entry.flatMap((each) => translate(each)))
       .filter((entry) => entry.length === 2);
     function apply(): Undo {
       const saved = entriesOf(original);

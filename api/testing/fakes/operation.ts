@@ -107,8 +107,9 @@ export class Operation implements Passer {
   private jobs: Job[] = [];
   private readonly callbackErrors = new Set<unknown>();
   private outcome: Outcome | undefined;
-  /** The method's changes to its arguments, once it has ended. */
   private filled: FilledArguments | undefined;
+  /** Whether the method has ended, and its reply brings changes to its arguments. */
+  private hasChanges = false;
   /** Whether the caller has stopped waiting, because it has ended or a request has timed out. */
   private isClosed = false;
   /** Whether the method has got a callback that it was predicted not to wait for. */
@@ -142,7 +143,8 @@ export class Operation implements Passer {
     if (!activation.scope.admits(callee.name)) return new Promise(() => {});
     const [inContext, inCaller] = [services.callbackContext.getStore(), AsyncLocalStorage.snapshot()];
     const { copy: inputs, ...sent } = this.sent(given, (callback) => this.passed(callback, given));
-    const filled = new FilledArguments(callee.current() as Method, given, sent, callee.changesArguments);
+    const filled = new FilledArguments(callee, given, sent);
+    this.filled = filled;
     const call = (): unknown =>
       this.verified(services.runningCall.run(this, () => filled.call(() => callee.call(inputs))));
     // An original callback can get the async context of its caller only through the method.
@@ -164,7 +166,7 @@ export class Operation implements Passer {
         services.noteError(outcome.error, callee.name);
       if ("error" in outcome && this.hasRunCallback && EARLY_COMMIT.test((outcome.error as Error)?.name))
         services.learnt.set(this.commitsEarly, []);
-      if (filled.collect() && (filled.isDeclared || services.usesV3())) this.filled = filled;
+      this.hasChanges = filled.collect() && (filled.isDeclared || services.usesV3());
       this.outcome = outcome;
       activation.relays.delete(this.relay);
       if (this.callbacks.length > 0)
@@ -213,7 +215,7 @@ export class Operation implements Passer {
     } finally {
       this.close();
     }
-    if (this.filled !== undefined) this.services.fills.deliver(this.filled, this.callee);
+    if (this.hasChanges) this.services.fills.deliver(this.filled!, this.callee);
     if ("error" in this.outcome) throw this.outcome.error;
     return this.outcome.value;
   }
@@ -330,8 +332,11 @@ export class Operation implements Passer {
       return callbacks.forStoring(callback, this);
     }
     const method = this.callee.current() as Method;
-    this.onlyStores ||= callbacks.prefersOriginals && !learnt.has(this.waits) && !mayWait(method);
     const handling = handlingOf(method, given, callback);
+    // Only a wrapper can bring a declared client's changes to its callback.
+    const showsChanges = this.callee.changesArguments === true && handling.calls && !handling.keeps;
+    this.onlyStores ||=
+      callbacks.prefersOriginals && !learnt.has(this.waits) && !mayWait(method) && !showsChanges;
     const { locator } = this.services.stored;
     const needsOriginal = !this.onlyStores && this.services.givesOriginal(callback, method, handling);
     let passed =
@@ -388,6 +393,8 @@ export class Operation implements Passer {
   }
 
   invokeInFake(callback: Method, self: unknown, given: unknown[]): unknown {
+    if (this.isOpen) this.filled?.collectEarly();
+    this.showChanges();
     const result = Reflect.apply(callback, self, given);
     if (!this.isOpen || tagOf(result) !== "Promise") return result;
     return this.services.callbackResult((resolve, reject) =>
@@ -399,10 +406,12 @@ export class Operation implements Passer {
     const { services, callee, isOpen } = this;
     const name = `${callee.name}(${sourceOf(callback)})`;
     callee.style?.noteArguments(given);
-    function callWith(inputs: unknown[]): unknown {
+    if (isOpen) this.filled?.collectEarly();
+    const callWith = (inputs: unknown[]): unknown => {
+      this.showChanges();
       const call = (): unknown => Reflect.apply(callback, self, inputs);
       return callee.style ? callee.style.invoke(callback, call, given, isOpen) : call();
-    }
+    };
     // The fake needs the result of a synchronous callback, such as a predicate, immediately.
     if (!isOpen || !(isAsync(callback) || services.learnt.has(name)) || !services.usesV3()) {
       const result = callWith(given);
@@ -421,6 +430,11 @@ export class Operation implements Passer {
         this.sent(await services.callbackContext.run(inFake, async () => await callWith(inputs))).copy,
       () => this.invoke(callback, self, given),
     );
+  }
+
+  /** Lets a callback see the changes that the method has made so far, unless the caller has stopped waiting. */
+  private showChanges(): void {
+    if (this.filled?.isDeclared && !this.isClosed) this.filled.apply();
   }
 
   /** Asks the caller to run some code. `runInFake` runs instead if the method does not wait for the result. */

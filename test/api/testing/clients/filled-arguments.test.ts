@@ -1,6 +1,6 @@
 /** A client library may change its arguments, as TypeORM's `save` and a file handle's `read` do. */
 
-import { isDeepStrictEqual } from "node:util";
+import { inspect, isDeepStrictEqual } from "node:util";
 import { compileFunction } from "node:vm";
 import { Mutex } from "async-mutex";
 import { checkEveryFault, external, runOnce } from "bokisim/testing";
@@ -379,7 +379,84 @@ test("`changesArguments` also applies to a replay without `v3`", async () => {
   expect(await runOnce({ f }, (cluster) => cluster.call("f"), { replay: "seed 1, v2" })).toEqual({ id: 7 });
 });
 
-test("a field that leads into the client stays there", async () => {
+test("the callbacks of a declared client see its changes so far, as they do without a simulation", {
+  timeout: 0,
+}, () => {
+  const edits = fc.array(fc.constantFrom(...createClient().edits), { maxLength: 4 });
+  function createStepper() {
+    const client = createClient();
+    return {
+      async run(order, steps, onStep) {
+        for (const each of steps) {
+          await client.async(order, each);
+          if (order.meta) order.meta.steps = (order.meta.steps ?? 0) + 1;
+          await onStep();
+        }
+        await client.async(order, ["push"]);
+      },
+    };
+  }
+  async function seenWith(client, steps, isAsync) {
+    const [order, seen] = [new Order(), []];
+    const look = () => void seen.push(inspect(order, { depth: 5 }));
+    await client.run(order, steps, isAsync ? async () => look() : look);
+    look();
+    return seen;
+  }
+  return fc.assert(
+    fc.asyncProperty(
+      fc.array(edits, { minLength: 1, maxLength: 3 }),
+      fc.boolean(),
+      async (steps, isAsync) => {
+        const client = external("db", createStepper, { changesArguments: true });
+        const expected = await seenWith(createStepper(), steps, isAsync);
+        await expectResult(() => seenWith(client, steps, isAsync), expected);
+      },
+    ),
+    { seed: 1, numRuns: Number(process.env.FILL_RUNS ?? 100) },
+  );
+});
+
+test("so does the callback of a method that never waits", async () => {
+  async function save(order, onSaved) {
+    order.id = 7;
+    onSaved();
+  }
+  const db = external("db", () => ({ save }), { changesArguments: true });
+  async function f() {
+    const [order, seen] = [{}, []];
+    await db.save(order, () => seen.push(order.id));
+    return seen;
+  }
+  await expectResult(f, [7]);
+});
+
+test("a declared client can add a visible field with methods, whose calls are operations", async () => {
+  function createDb() {
+    const paid = [];
+    async function save(order) {
+      const invoice = { pay: async () => void paid.push(order.id) };
+      Object.assign(order, { id: 7, invoice, same: invoice, link: new URL("https://shop.example/7") });
+      Object.defineProperty(order, "helper", { value: { flush() {} } });
+    }
+    return { paid, save };
+  }
+  const db = external("db", createDb, { changesArguments: true });
+  async function f() {
+    const order = {};
+    await db.save(order);
+    await order.invoice.pay().catch(() => order.invoice.pay());
+    return [order.link.pathname, order.same === order.invoice, "helper" in order];
+  }
+  await expectResult(f, ["/7", true, false]);
+  async function body(cluster) {
+    await cluster.call("f").catch(() => {});
+    expect(db.paid.length, "payments").toBeLessThan(2);
+  }
+  await expect(checkEveryFault({ f }, body)).rejects.toThrow(/^payments/);
+});
+
+test("without the option, a field that leads into the client stays there", async () => {
   const save = inLibrary(async (order) => void Object.assign(order, { id: 7, client: { send() {} } }));
   const db = external("db", () => ({ save }));
   async function f() {
