@@ -9,7 +9,6 @@ import { isError } from "../../models/system/user-code/error-details.ts";
 import { framesOfUser, sourceLineOf } from "../../models/system/user-code/source-line.ts";
 import { USER_CODE_ERROR } from "../../models/system/user-code/user-code-error.ts";
 import type { TestDeployment } from "./deployment.ts";
-import { KEEPS_ORDER } from "./fakes/call-order.ts";
 import { hasSynchronousOverloads } from "./fakes/overloads.ts";
 import type { Run } from "./run.ts";
 import { formatSchedule } from "./schedule.ts";
@@ -64,14 +63,13 @@ export interface FailureContext {
 
 /** Returns the option that repeats a run, without the faults that the run never reached. */
 export function replayOf(
-  { schedule, monitor, wasPeriodic, needsV3, needsV4 }: Run,
+  { schedule, monitor, wasPeriodic, needsV3, needsV4, keepsOrder }: Run,
   deployment: TestDeployment,
 ): string {
   const faults = schedule.faults.filter((each) =>
     monitor.injected.some(({ fault }) => isSamePoint(fault, each)),
   );
   const hasOverloads = hasSynchronousOverloads(deployment.learnt);
-  const keepsOrder = deployment.learnt.has(KEEPS_ORDER);
   const replayed = {
     ...schedule,
     faults,

@@ -58,6 +58,8 @@ export interface Run extends RunWithWrappers {
   readonly lostSubscriptions: readonly string[];
   /** The warnings of `Fills` and `CallOrder`. */
   readonly guesses: readonly string[];
+  /** Whether the run has used program order. */
+  readonly keepsOrder: boolean;
   readonly overtaker: OrderedRun["overtaker"];
   readonly toleratedError: OrderedRun["toleratedError"];
   /** Whether a function has given a method a callback and has ignored its promise. */
@@ -227,13 +229,14 @@ function attempt(
       sawWrapper: services.callbacks.sawWrapper,
       interruptedFake,
       warnings: [...services.warnings],
-      cautions: [...services.cautions, ...services.order.cautions.values()],
+      cautions: [...services.cautions],
       hasConcurrentCalls: cluster.hasConcurrentCalls,
       mayVary,
       omission,
       remedies: services.remedies,
       lostSubscriptions: [...lostSubscriptions],
       guesses: [...services.fills.warnings.values(), ...services.order.warnings.values()],
+      keepsOrder: services.order.isKept,
       overtaker: services.order.overtaker,
       toleratedError: isUndisturbed ? [...callErrors.values()].find(Boolean) : undefined,
       stuckCallbacks: stuckIn(services.callsWithCallbacks),

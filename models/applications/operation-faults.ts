@@ -8,7 +8,12 @@ import type { Nanos } from "../../sim/units.ts";
 import { type LogResult, OperationError, type Reply, type RequestResult } from "../boki/client/log-api.ts";
 import type { RunArguments } from "../functions/functions.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
-import { type ExternalTarget, serviceOf, type TestRequest } from "../functions/test-requests.ts";
+import {
+  type ExternalRequest,
+  type ExternalTarget,
+  serviceOf,
+  type TestRequest,
+} from "../functions/test-requests.ts";
 import { COLLECT_PROGRAM } from "../libraries/collection/round.ts";
 import { invocationIn, type WorkflowReply } from "../libraries/workflows/invocation.ts";
 import { isMadeUp } from "../libraries/workflows/items.ts";
@@ -134,11 +139,11 @@ export function issueMonitored<Context>(
   if (call === undefined) return issueRequest(place, task, request);
   const isContinuation = continues(place, request);
   if (!isRemote(request)) return issueRequest(place, task, request);
-  if (call.hasCrashed) return void drop(request);
+  if (call.hasCrashed) return void ifExternal(request)?.drop();
   const service = serviceOf(request);
   const downNanos = service === undefined ? undefined : monitorOf(place).test?.timeoutOf(service);
   if (downNanos !== undefined) {
-    drop(request);
+    ifExternal(request)?.drop();
     return hold(place, task, downNanos, { next: "deliver", result: TIMED_OUT });
   }
   const { isIndirect, isOrdered } = request as Partial<ExternalTarget>;
@@ -232,14 +237,14 @@ function inject<Context>(
     case "engine":
     case "crash":
       callOf(place)!.hasCrashed = true;
-      if (fault.when === "before") drop(request);
+      if (fault.when === "before") ifExternal(request)?.drop();
       if (fault.kind === "crash") place.out.crash(0);
       return undefined;
     case "late":
     case "outage":
     case "timeout":
       if (fault.kind === "late") sendLate(place, task, request, fault.forNanos!);
-      else if (fault.when === "before") drop(request);
+      else if (fault.when === "before") ifExternal(request)?.drop();
       return hold(place, task, TIMEOUT_NANOS, { next: "deliver", result: TIMED_OUT });
     case "pause":
     case "overlap":
@@ -254,9 +259,8 @@ function inject<Context>(
   }
 }
 
-function drop(request: FunctionRequest | TestRequest): void {
-  if (request.op === "external") request.drop();
-}
+const ifExternal = (request: FunctionRequest | TestRequest): ExternalRequest | undefined =>
+  request.op === "external" ? request : undefined;
 
 /** Sends the late request that the monitor has under `index`. */
 export interface LateTimer {
@@ -302,6 +306,7 @@ function hold<Context>(
 ): undefined {
   const { execution, host, context, out } = place;
   execution.tasks[task]!.pendingFault = next;
+  if (next.next === "issue") ifExternal(next.request)?.hold(nanos);
   host.sleep(context, execution, task, nanos, out);
   return undefined;
 }

@@ -17,9 +17,18 @@ export interface ExternalTarget {
   readonly isOrdered: boolean;
 }
 
+/** A call of a method of `external(...)`. The fake runs outside the simulated processes. */
+export interface ExternalRequest extends ExternalTarget {
+  readonly op: "external";
+  send(afterNanos: Nanos): PendingReply;
+  /** Announces that a fault or a delay holds the request for this time before it is sent. */
+  hold(nanos: Nanos): void;
+  /** Announces that a fault prevents the request from being sent. */
+  drop(): void;
+}
+
 export type TestRequest =
-  /** A call of a method of `external(...)`. The fake runs outside the simulated processes. A fault may drop it instead of sending it. */
-  | (ExternalTarget & { readonly op: "external"; send(afterNanos: Nanos): PendingReply; drop(): void })
+  | ExternalRequest
   /** See `TestHooks.isLost`. */
   | { readonly op: "isLost"; readonly instance: number; readonly request: number };
 

@@ -33,10 +33,8 @@ export type Surviving = (caller: TracedCall, requests: readonly FunctionRequest[
 type Learnt = TestDeployment["learnt"];
 
 export class CallOrder {
-  /** For each command that has overtaken an operation on its own object, a warning. */
+  /** A warning for each command that has overtaken an operation on its own object, or for each method that has begun early. */
   readonly warnings: Map<string, string> = new Map();
-  /** For each method that has begun early, a warning that only a search needs. */
-  readonly cautions: Map<string, string> = new Map();
   private hasOvertaken = false;
   private readonly learnt: Learnt;
   private readonly turns: EarlyTurns;
@@ -89,10 +87,10 @@ export class CallOrder {
     );
     const early = operations.filter(({ request }) => surviving.has(request));
     for (const { name } of early)
-      if (!this.cautions.has(name))
-        this.cautions.set(
+      if (!this.warnings.has(name))
+        this.warnings.set(
           name,
-          `${name}(...) cannot be delayed or late, because it must reach the fake before ${use}. If you can, await it first.`,
+          `${name}(...) is made to reach the fake before ${use}, because the test fails without program order. It therefore cannot be delayed or late. Unless the real client keeps that order, await ${name}(...) first.`,
         );
     const begin = (): void =>
       this.turns.run(() => {

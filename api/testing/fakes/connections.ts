@@ -1,18 +1,34 @@
 /** Keeps the order of a function's requests on one connection. A request that is stalled or delayed holds up the later ones. */
 
 import type { TracedCall } from "../../../models/system/operations/trace.ts";
+import type { Nanos } from "../../../sim/units.ts";
 
 /** A request's place in the queue of its connection. */
 export interface Place {
   /** Call it if a fault drops the request, so that it will never arrive. */
   drop(): void;
+  /** Call it if the request will be sent only after this time. */
+  hold(nanos: Nanos): void;
+  /** Returns the time until all earlier requests have been sent, if the request has arrived and waits for them. */
+  waitNanos(): Nanos | undefined;
   /** Call it when the request has reached the fake. `deliver` runs once all earlier requests have been delivered. */
   arrive(deliver: () => void): void;
+  /** Call it before the request takes effect early. The held requests of the caller's earlier turns then do so first. */
+  beginEarlier(): void;
 }
 
-interface Entry {
+interface Request {
+  /** Identifies the turn in which the caller has made it. */
+  readonly turn: object;
+  /** Lets it take effect although it has not arrived. A second call does nothing. */
+  begin(): void;
+}
+
+interface Entry extends Request {
   deliver(): void;
   hasArrived: boolean;
+  /** The time at which a held request is sent. */
+  sendNanos: Nanos;
 }
 
 interface Host {
@@ -36,21 +52,37 @@ export function declaredConnection(): object {
 
 export class Connections {
   private readonly host: Host;
+  private readonly clock: { readonly nowNanos: Nanos };
   /** For each caller and connection, the requests that the fake has not got yet. */
   private readonly queues = new WeakMap<TracedCall, Map<object, Set<Entry>>>();
 
-  constructor(host: Host) {
+  constructor(host: Host, clock: Connections["clock"]) {
+    this.clock = clock;
     this.host = host;
   }
 
-  /** Adds a request that a caller has just made. `deliverUnsent` runs if the caller ends while a fault holds that request. */
-  enqueue(caller: TracedCall, connection: object, deliverUnsent: () => void): Place {
+  /** Adds a request that a caller has just made. */
+  enqueue(caller: TracedCall, connection: object, request: Request): Place {
     const queue = this.queueOf(caller, connection);
-    const entry: Entry = { deliver: deliverUnsent, hasArrived: false };
+    const entry: Entry = { ...request, deliver: request.begin, hasArrived: false, sendNanos: 0 };
     queue.add(entry);
     return {
       // Faults drop requests in the order of their calls, so no later request has arrived yet.
       drop: () => void queue.delete(entry),
+      hold: (nanos) => void (entry.sendNanos = this.clock.nowNanos + nanos),
+      waitNanos: () => {
+        if (!entry.hasArrived || !queue.has(entry)) return undefined;
+        let sendNanos = this.clock.nowNanos;
+        for (const each of queue)
+          if (each === entry) break;
+          else sendNanos = Math.max(sendNanos, each.sendNanos);
+        return sendNanos - this.clock.nowNanos;
+      },
+      beginEarlier() {
+        for (const each of queue)
+          if (each.turn === entry.turn) break;
+          else each.begin();
+      },
       arrive: (deliver) => {
         // The end of the caller may have delivered it while it was on its way.
         if (!queue.has(entry)) return;

@@ -21,6 +21,7 @@ import {
 import { captureSite, type Site } from "../../../models/system/user-code/source-line.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import type { Nanos } from "../../../sim/units.ts";
+import type { Place } from "./connections.ts";
 import { FilledArguments, type Sent } from "./filled-arguments.ts";
 import type { Passer } from "./identity/callbacks.ts";
 import { handlingOf, mayWait, sourceOf } from "./identity/method-source.ts";
@@ -253,10 +254,11 @@ export class Operation implements Passer {
   ): FunctionSteps<void> {
     const { services, caller, callee } = this;
     const connection = begin === undefined ? callee.transaction : callee.connection;
-    const place = connection && services.connections.enqueue(caller, connection, () => send()());
+    const place = connection && this.enqueue(connection, () => send()());
     const request: TestRequest = {
       ...target,
       op: "external",
+      hold: (nanos) => place?.hold(nanos),
       drop: () => place?.drop(),
       send: (nanos) => {
         const arrive = send();
@@ -265,12 +267,28 @@ export class Operation implements Passer {
           arrive();
           if (this.outcome !== undefined || this.jobs.length > 0) reply();
         };
-        return services.send(nanos, place ? (reply) => place.arrive(() => deliver(reply)) : deliver);
+        if (place === undefined) return services.send(nanos, deliver);
+        const pending = services.send(nanos, (reply) => place.arrive(() => deliver(reply)));
+        // The usual polling would lengthen a stall by up to an eighth.
+        return () => {
+          const waitNanos = place.waitNanos();
+          return waitNanos === undefined ? pending() : waitNanos + 2 * ONE_WAY_NANOS;
+        };
       },
     };
     if (begin !== undefined) {
       const { name, service, owner } = callee;
-      services.order.noteUnsent(this.activation, service, { name, request, caller, owner, begin });
+      function beginEarly(): void {
+        place?.beginEarlier();
+        begin!();
+      }
+      services.order.noteUnsent(this.activation, service, {
+        name,
+        request,
+        caller,
+        owner,
+        begin: beginEarly,
+      });
     }
     const traced = caller.operation(target.name, shown, this.site);
     if (traced !== undefined) caller.attribute(request, traced);
@@ -278,6 +296,13 @@ export class Operation implements Passer {
     const error = (yield* askTest(request)).failed && new OperationError(`${target.name} failed: timeout`);
     if (traced !== undefined) this.traceReply(traced, error ? { error } : this.outcome);
     if (error) throw services.usesV3() ? Object.assign(error, { code: "ETIMEDOUT" }) : error;
+  }
+
+  private enqueue(connection: object, begin: () => void): Place {
+    return this.services.connections.enqueue(this.caller, connection, {
+      turn: this.activation.unsent,
+      begin,
+    });
   }
 
   private traceReply(traced: TracedOperation, outcome: Outcome | undefined): void {
@@ -298,7 +323,7 @@ export class Operation implements Passer {
     for (const job of this.jobs.splice(0)) {
       const error = disconnection(`the caller of ${callee.name}(...)`);
       const end = (): void => job.end({ error });
-      const place = callee.transaction && services.connections.enqueue(caller, callee.transaction, end);
+      const place = callee.transaction && this.enqueue(callee.transaction, end);
       services.send(0, place ? () => place.arrive(end) : end);
     }
   };

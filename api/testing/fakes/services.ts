@@ -133,7 +133,7 @@ export class Services {
   readonly returned: ReturnedCallbacks;
   readonly fills: Fills;
   readonly order: CallOrder;
-  readonly connections: Connections = new Connections(this);
+  readonly connections: Connections;
   readonly earlyTurns: EarlyTurns = new EarlyTurns(this);
   /** The operations that may have a Node-style callback. */
   readonly callsWithCallbacks: CallWithCallback[] = [];
@@ -189,6 +189,7 @@ export class Services {
           this.cautions,
         ),
     );
+    this.connections = new Connections(this, simulation);
     this.fills = new Fills(learnt);
     this.remedies = new Remedies(learnt);
     this.wakeUps = new WakeUps(simulation, trace);

@@ -60,11 +60,11 @@ import {
   partsIn,
   plainly,
   recordedBy,
-  storedIn,
   tagOf,
   viewOf,
 } from "./shapes.ts";
 import { type Snapshot, snapshotOf } from "./snapshot.ts";
+import { beforeListing, beforeReading, beforeWriting, callingSynchronously } from "./synchronous-uses.ts";
 
 /** `console.log` bypasses a proxy's traps, and would show its empty target. */
 const INSPECTABLE = {
@@ -130,7 +130,7 @@ export function standIn(
       },
       // A proxy must report `prototype` as configurable, and `promisify` fails when it copies such a property.
       ownKeys() {
-        currentServices()?.order.beforeUse(part.service, `a read of the keys of ${part.name}`);
+        beforeListing(part);
         return Reflect.ownKeys(current()).filter((key) => !isCallable || key !== "prototype");
       },
       getPrototypeOf: function trap() {
@@ -161,23 +161,6 @@ function noteBorrowing({ name, current }: Part, trap: AnyFunction, key?: Propert
   const services = currentServices();
   if (services === undefined) exposeBetweenRuns(name, current());
   else services.borrowed.expose(name, current());
-}
-
-/** Reading a method or a group of methods overtakes nothing, because only its later use acts on the fake. */
-function beforeReading({ service, name, current }: Part, key: string | symbol): void {
-  const order = currentServices()?.order;
-  if (!order?.hasUnsent(service) || typeof key === "symbol" || key === "then") return;
-  const owner = current() as object;
-  // The members of a proxy exist only when code reads them, and a getter must not run twice.
-  if (isProxy(owner)) return;
-  const value = storedIn(owner, key);
-  if (!offers(value, isFunction)) order.beforeUse(service, `a read of ${name}.${key}`);
-}
-
-function beforeWriting({ service, name, current }: Part, key: string | symbol, value: unknown): void {
-  const [order, use] = [currentServices()?.order, `a change of ${name}.${String(key)}`];
-  order?.beforeUse(service, use);
-  if (!isFunction(value)) order?.noteCommand(service, use, [current()]);
 }
 
 /** Returns the value to store in a member of a fake. The saved stand-in of that member restores it. */
@@ -443,15 +426,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     return promise;
   }
   if (!part.isIndirect && !hasOperations.has(service)) hasOperations.set(service, false);
-  services.order.beforeUse(service, `${name}(...)`);
-  const { result, startsWork } = services.watcher.call(direct);
-  // A listener that is added early misses nothing.
-  if ((result === undefined || result === owner()) && !passed.some(isFunction))
-    services.order.noteCommand(
-      service,
-      `${name}(...)`,
-      [owner(), ...passed.map((each) => parts.get(each as object)?.current())].filter(isObject),
-    );
+  const { result, startsWork } = callingSynchronously(part, passed, () => services.watcher.call(direct));
   if (isThenable(result) && !staysDirect && (startsWork || chainMethodsOf(result).length === 0)) {
     learnt.set(entry, chainMethodsOf(result));
     if (!startsWork && !(result instanceof Promise)) learnt.set(lazy, []);

@@ -225,7 +225,7 @@ test.each([
     const options = { strict: true, faults: "all" };
     await searchPool(() => "order", release, options);
     expect(warnings()).toEqual([
-      expect.stringMatching(/^pool.connect\(\).query\(...\) cannot be delayed or late/),
+      expect.stringMatching(/^pool.connect\(\).query\(...\) is made to reach the fake before/),
     ]);
     const error = await searchPool(String, release, options).catch((thrown) => thrown);
     expect(error.message).toMatch(/^charges/);
@@ -252,7 +252,9 @@ test("a function can wait for a message that it then publishes synchronously", a
     return await reply;
   }
   await runOnce({ echo }, async (cluster) => expect(await cluster.call("echo")).toBe("hello"));
-  expect(warnings()).toEqual([]);
+  expect(warnings()).toEqual([
+    expect.stringContaining("bus.next(...) is made to reach the fake before bus.publish(...)"),
+  ]);
 });
 
 test("an early operation has no effect during the body's outage", async () => {

@@ -157,6 +157,32 @@ test("a rollback after a lost commit or a crash follows the stalled query", asyn
   }
 });
 
+test("a query that begins early for program order still follows a stalled one", async () => {
+  const db = external("db", createDb);
+  async function f() {
+    const client = await db.connect();
+    await WAITS.deadline([client.query(0)]);
+    const sent = [client.query(1), client.query(2)];
+    client.release();
+    await Promise.allSettled(sent);
+  }
+  const replay = "seed 1, v4, ordered, stall before f#1.2, timeout before f#1.3";
+  await runOnce({ f }, (cluster) => cluster.call("f"), { replay });
+  expect(db.log).toEqual([0, 2]);
+});
+
+test.each([1, 25, 4200])("a stall of %i s holds up the later requests only that long", async (seconds) => {
+  const db = external("db", createDb);
+  const waits = [];
+  async function f() {
+    const [client, start] = [await db.connect(), Date.now()];
+    await Promise.all([0, 1, 2].map((i) => client.query(i).then(() => (waits[i] = Date.now() - start))));
+  }
+  const body = (cluster) => Promise.allSettled([cluster.call("f"), cluster.sleep(`${seconds + 600}s`)]);
+  await runOnce({ f }, body, { replay: `seed 1, v4, stall before f#1.2 for ${seconds} s` });
+  expect(waits.map((ms) => Math.floor(ms / 5) * 5)).toEqual(Array(3).fill(1000 * seconds));
+});
+
 test("the replay text has `v4` only if a request has waited for another", async () => {
   const db = external("db", createDb);
   async function f() {
