@@ -39,8 +39,10 @@ export class CallOrder {
   private readonly learnt: Learnt;
   private readonly turns: EarlyTurns;
   private readonly surviving: Surviving;
-  /** For the requests of each turn, the operations on each service. */
-  private readonly unsent = new WeakMap<object, Map<string, UnsentOperation[]>>();
+  /** Identifies the latest turn that has made an operation. The turns of different functions never overlap. */
+  private turn: Activation["unsent"] | undefined;
+  /** That turn's operations on each service. */
+  private readonly unsent = new Map<string, UnsentOperation[]>();
 
   constructor(learnt: Learnt, turns: EarlyTurns, surviving: Surviving) {
     this.learnt = learnt;
@@ -58,13 +60,14 @@ export class CallOrder {
   }
 
   noteUnsent({ unsent }: Activation, service: string, operation: UnsentOperation): void {
-    const services = this.unsent.get(unsent) ?? new Map<string, UnsentOperation[]>();
-    this.unsent.set(unsent, services);
-    if (!services.get(service)?.push(operation)) services.set(service, [operation]);
+    if (unsent !== this.turn) this.unsent.clear();
+    this.turn = unsent;
+    if (!this.unsent.has(service)) this.unsent.set(service, []);
+    this.unsent.get(service)!.push(operation);
   }
 
   private operationsOn(service: string): UnsentOperation[] | undefined {
-    return this.unsent.get(runningActivation()?.unsent as object)?.get(service);
+    return runningActivation()?.unsent === this.turn ? this.unsent.get(service) : undefined;
   }
 
   /** Whether the running function has an operation that its use of a service would overtake. */

@@ -1,5 +1,6 @@
 /** A function uses a fake synchronously while its own operation has not reached that fake yet. */
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import { checkEveryFault, external, runOnce } from "bokisim/testing";
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
@@ -140,7 +141,7 @@ test("in program order, an operation has an effect exactly if no fault drops its
       await execute(batches, reference);
       expect(reference.flatMap((each) => each.state().done)).toEqual(expect.arrayContaining(done));
     }),
-    { seed: 2, numRuns },
+    { seed: 2, numRuns: 4 * numRuns },
   );
 });
 
@@ -255,6 +256,72 @@ test("a function can wait for a message that it then publishes synchronously", a
   expect(warnings()).toEqual([
     expect.stringContaining("bus.next(...) is made to reach the fake before bus.publish(...)"),
   ]);
+});
+
+test.each(["stall before f#1.1", "crash before f#1.2"])(
+  "an early method runs on the fakes' loop despite a %s",
+  async (fault) => {
+    const tenant = new AsyncLocalStorage();
+    const jobs = external("jobs", () => ({
+      seen: [],
+      async run(start) {
+        this.seen.push(tenant.getStore(), Date.now() - start);
+        await new Promise((resolve) => process.nextTick(resolve));
+        await sleep(5);
+        this.seen.push(Date.now() - start);
+      },
+      async other() {},
+      touch() {},
+    }));
+    async function f() {
+      await sleep(50);
+      await tenant.run("mine", () => Promise.all([jobs.run(Date.now()), jobs.touch(), jobs.other()]));
+    }
+    const body = (cluster) => Promise.allSettled([cluster.call("f"), cluster.sleep("2s")]);
+    await runOnce({ f }, body, { replay: `seed 1, v3, ordered, ${fault}` });
+    expect(jobs.seen).toEqual([undefined, 0, 5]);
+  },
+);
+
+test("the timer of an early method fires on time while its request is stalled", async () => {
+  const jobs = external("jobs", () => ({
+    isDone: false,
+    async run() {
+      await null;
+      await sleep(5);
+      this.isDone = true;
+    },
+    touch() {},
+  }));
+  const f = async () => await Promise.all([jobs.run(), jobs.touch()]);
+  async function body(cluster) {
+    await Promise.all([cluster.call("f"), cluster.sleep("100ms").then(() => expect(jobs.isDone).toBe(true))]);
+  }
+  await runOnce({ f }, body, { replay: "seed 1, v3, ordered, stall before f#1.1" });
+});
+
+test("a search that passes keeps its runs and its order, although its calls fail", async () => {
+  const [client] = externalClients();
+  async function runsOf(use) {
+    async function f() {
+      const [text] = await Promise.all([client.now("x"), use()]);
+      throw new Error(text);
+    }
+    const body = vi.fn((cluster) => tolerating(cluster.call("f")));
+    await checkEveryFault({ f }, body, { faults: [], runs: 2 });
+    return body.mock.calls.length;
+  }
+  expect(await runsOf(() => client.count())).toBe(2);
+  await runsOf(() => client.setMode("late"));
+  expect(warnings()).toEqual([expect.stringContaining("overtakes it")]);
+});
+
+test("adding a listener after an operation causes no warning", async () => {
+  const socket = external("socket", () => ({ async connect() {}, on() {} }));
+  const f = async () =>
+    await Promise.all([socket.connect(), socket.on("data", () => {}), (socket.onclose = () => {}).name]);
+  await runOnce({ f }, (cluster) => cluster.call("f"));
+  expect(warnings()).toEqual([]);
 });
 
 test("an early operation has no effect during the body's outage", async () => {

@@ -29,6 +29,7 @@ function createDb() {
     start: async () => ({ query, async rollback() {} }),
     $transaction: async (callback) => await within(callback, { query }),
     begin: async (callback) => await within(callback, { table: () => ({ query }) }),
+    transactions: { each: async (callback) => await callback({ query }) },
     session: async () => ({ query }),
     withClient: async (callback) => await callback({ query }),
   };
@@ -46,6 +47,7 @@ const UNORDERED = {
   direct: ORDERED.declared,
   session: async (db, use) => use((await db.session()).query),
   callback: (db, use) => db.withClient(async (client) => await use(client.query)),
+  collection: (db, use) => db.transactions.each(async (row) => await use(row.query)),
   twoConnections: async (db, use) => {
     const clients = [await db.connect(), await db.connect()];
     return use((number) => clients[number % 2].query(number));
@@ -197,6 +199,13 @@ test("the replay text has `v4` only if a request has waited for another", async 
   expect(replay).toBe("seed 1, v4, stall before f#1.2");
   expect((await failureWith({ replay })).message).toMatch(/^both waited/);
   expect(replayIn(await failureWith({ faults: ["timeout"] }))).toMatch(/^seed 1, v3, timeout/);
+});
+
+test("`singleConnection` leaves no request late", async () => {
+  const faultsWith = async (isDeclared) =>
+    (await search(ORDERED.declared, [{ size: 1, wait: "all" }], { faults: ["late"] }, isDeclared))
+      .singleFaults.total;
+  expect([await faultsWith(false), await faultsWith(true)]).toEqual([1, 0]);
 });
 
 test("`singleConnection` must be a boolean", () => {
