@@ -141,7 +141,8 @@ test("in program order, an operation has an effect exactly if no fault drops its
       await execute(batches, reference);
       expect(reference.flatMap((each) => each.state().done)).toEqual(expect.arrayContaining(done));
     }),
-    { seed: 2, numRuns: 4 * numRuns },
+    // The example has an outage that begins at the first of two early operations.
+    { seed: 2, numRuns: 2 * numRuns, examples: [[[first], 0, 3]] },
   );
 });
 
