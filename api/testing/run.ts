@@ -37,6 +37,7 @@ export interface Run extends RunWithWrappers {
   /** See `Services`. */
   readonly needsV3: boolean;
   readonly needsV4: boolean;
+  readonly hasReordered: boolean;
   readonly cautions: readonly string[];
   readonly hasConcurrentCalls: boolean;
   /** Whether the body passed before a long fault or a late request had had its effect. */
@@ -88,7 +89,23 @@ export function runBody(
   workMax = Infinity,
 ): Promise<Run> {
   if (schedule.keepsOrder) deployment.learnt.set(KEEPS_ORDER, []);
-  return withProgramOrder(() => runWithRemedies(deployment, body, schedule, workMax), deployment.learnt);
+  return withProgramOrder(() => runWithConnections(deployment, body, schedule, workMax), deployment.learnt);
+}
+
+/**
+ * A connection is recognised only by its shape or name, so a released test may rightly pass because one request overtakes a stalled
+ * one. Connections therefore keep their order only in the repetition of a run that has failed without it.
+ */
+async function runWithConnections(
+  deployment: TestDeployment,
+  body: Body,
+  schedule: Schedule,
+  workMax: number,
+): Promise<Run> {
+  const run = await runWithRemedies(deployment, body, { isBeforeV4: true, ...schedule }, workMax);
+  const isReplay = schedule.isBeforeV4 !== undefined;
+  if (isReplay || !run.hasReordered || !("error" in run.outcome)) return { ...run, schedule };
+  return runWithRemedies(deployment, body, schedule, workMax);
 }
 
 async function runWithRemedies(
@@ -225,6 +242,7 @@ function attempt(
       wasPeriodic,
       needsV3: services.needsV3,
       needsV4: services.needsV4,
+      hasReordered: services.hasReordered,
       wrappers: [...services.callbacks.uses, ...services.returned.uses],
       sawWrapper: services.callbacks.sawWrapper,
       interruptedFake,

@@ -146,6 +146,8 @@ export class Services {
   needsV3 = false;
   /** The same for `isBeforeV4`. */
   needsV4 = false;
+  /** Whether a request has overtaken another on its connection. */
+  hasReordered = false;
   private readonly isBeforeV3: boolean;
   private readonly isBeforeV4: boolean;
   /** For each service that functions have called: whether they have called an async method. */
@@ -230,8 +232,9 @@ export class Services {
     return (this.needsV3 = !this.isBeforeV3);
   }
 
-  /** The same for `Schedule.isBeforeV4`. */
+  /** Whether a request that has arrived ahead of an earlier one on its connection must wait. */
   usesV4(): boolean {
+    this.hasReordered ||= this.isBeforeV4;
     return (this.needsV4 = !this.isBeforeV4);
   }
 

@@ -185,20 +185,47 @@ test.each([1, 25, 4200])("a stall of %i s holds up the later requests only that 
   expect(waits.map((ms) => Math.floor(ms / 5) * 5)).toEqual(Array(3).fill(1000 * seconds));
 });
 
-test("the replay text has `v4` only if a request has waited for another", async () => {
+test("a failure that a connection's order does not prevent is reported in that order", async () => {
   const db = external("db", createDb);
   async function f() {
     const client = await db.connect();
-    const start = Date.now();
-    const waits = [0, 1].map((number) => client.query(number).then(() => Date.now() - start));
-    return (await Promise.all(waits)).every((ms) => ms > 500);
+    db.log.push("connected");
+    await Promise.all([client.query(0), client.query(1)]);
   }
-  const body = async (cluster) => expect(await cluster.call("f"), "both waited").toBe(false);
+  async function body(cluster) {
+    const call = cluster.call("f");
+    await cluster.sleep("500ms");
+    const early = [...db.log];
+    await call;
+    if (!early.includes(0) && early.includes("connected"))
+      throw new Error(`late, in the order ${[...db.log]}`);
+  }
   const failureWith = (options) => checkEveryFault({ f }, body, options).catch((error) => error);
-  const replay = replayIn(await failureWith({ faults: ["stall"] }));
-  expect(replay).toBe("seed 1, v4, stall before f#1.2");
-  expect((await failureWith({ replay })).message).toMatch(/^both waited/);
+  const found = await failureWith({ faults: ["stall"] });
+  expect(replayIn(found)).toBe("seed 1, v4, stall before f#1.2");
+  for (const { message } of [found, await failureWith({ replay: replayIn(found) })])
+    expect(message).toMatch(/^late, in the order connected,0,1/);
   expect(replayIn(await failureWith({ faults: ["timeout"] }))).toMatch(/^seed 1, v3, timeout/);
+});
+
+test("a test that passes although its renewals overtake a stalled request still passes", async () => {
+  const db = external("db", createDb);
+  async function f() {
+    await db.$transaction(async (tx) => {
+      const results = [tx.query("work"), tx.query("renew"), sleep(100).then(() => tx.query("renew"))];
+      await Promise.all(results);
+    });
+  }
+  let [hasRenewedAlone, bodies] = [false, 0];
+  async function body(cluster) {
+    bodies++;
+    const call = cluster.call("f");
+    await cluster.sleep("500ms");
+    hasRenewedAlone ||= !db.log.includes("work") && db.log.includes("renew");
+    await call;
+  }
+  const { runs } = await checkEveryFault({ f }, body, { faults: ["stall"], runs: 12 });
+  expect([hasRenewedAlone, bodies]).toEqual([true, runs]);
 });
 
 test("`singleConnection` leaves no request late", async () => {
