@@ -13,14 +13,20 @@ import type { EarlyTurns } from "./early-turns.ts";
 
 /** The entry of `learnt` that turns program order on. */
 export const KEEPS_ORDER = "functions keep their program order";
-/** With this entry too, an operation begins equally early, but only after the function's synchronous code. */
+/** With this entry too, a held request is still overtaken. That may be a real race, so it must not justify program order. */
+const IS_TRIAL = "program order is on trial";
+/** With this further entry, an operation begins equally early, but only after the function's synchronous code. */
 const IS_CONTROL = "operations are early but overtaken";
 
-/** An operation whose request the function has made in its current turn. */
-export interface UnsentOperation {
+/** An operation whose method has not begun, and whose request no fault has dropped so far. */
+export interface PendingOperation {
   readonly name: string;
   readonly request: object;
   readonly caller: TracedCall;
+  /** The requests of the turn in which the function has made it. */
+  readonly turn: Activation["unsent"];
+  /** Whether a fault or an interleaving delays the request. */
+  isHeld: boolean;
   /** Returns the object that has the method. */
   owner(): unknown;
   /** Calls the method, without waiting for the request to arrive. */
@@ -39,10 +45,7 @@ export class CallOrder {
   private readonly learnt: Learnt;
   private readonly turns: EarlyTurns;
   private readonly surviving: Surviving;
-  /** Identifies the latest turn that has made an operation. The turns of different functions never overlap. */
-  private turn: Activation["unsent"] | undefined;
-  /** That turn's operations on each service. */
-  private readonly unsent = new Map<string, UnsentOperation[]>();
+  private readonly pending = new Map<Activation | undefined, Map<string, Set<PendingOperation>>>();
 
   constructor(learnt: Learnt, turns: EarlyTurns, surviving: Surviving) {
     this.learnt = learnt;
@@ -59,36 +62,38 @@ export class CallOrder {
     return this.warnings.size > 0 ? "command" : "use";
   }
 
-  noteUnsent({ unsent }: Activation, service: string, operation: UnsentOperation): void {
-    if (unsent !== this.turn) this.unsent.clear();
-    this.turn = unsent;
-    if (!this.unsent.has(service)) this.unsent.set(service, []);
-    this.unsent.get(service)!.push(operation);
-  }
-
-  private operationsOn(service: string): UnsentOperation[] | undefined {
-    return runningActivation()?.unsent === this.turn ? this.unsent.get(service) : undefined;
+  /** Returns a function's pending operations on a service, in the order of their calls. Each operation adds and removes itself. */
+  pendingOf(activation: Activation, service: string): Set<PendingOperation> {
+    if (!this.pending.has(activation)) this.pending.set(activation, new Map());
+    const services = this.pending.get(activation)!;
+    if (!services.has(service)) services.set(service, new Set());
+    return services.get(service)!;
   }
 
   /** Whether the running function has an operation that its use of a service would overtake. */
-  hasUnsent(service: string): boolean {
-    return (this.operationsOn(service)?.length ?? 0) > 0;
+  hasPending(service: string): boolean {
+    return (this.pending.get(runningActivation())?.get(service)?.size ?? 0) > 0;
   }
 
-  /** Call it before the running code uses a fake synchronously. `use` names that call or property. */
+  /** Call it before a function with pending operations uses their fake synchronously. `use` names that call or property. */
   beforeUse(service: string, use: string): void {
-    if (!this.hasUnsent(service)) return;
+    if (this.hasOvertaken) return;
+    const activation = runningActivation()!;
+    const pending = this.pendingOf(activation, service);
+    const movesHeld = this.isKept && !this.learnt.has(IS_TRIAL);
+    const operations = [...pending].filter(({ isHeld }) => movesHeld || !isHeld);
+    if (operations.length === 0) return;
     if (!this.isKept) {
       this.hasOvertaken = true;
       return;
     }
-    const { scope, unsent } = runningActivation()!;
-    const operations = this.operationsOn(service)!.splice(0);
+    for (const each of operations) pending.delete(each);
+    const { scope, unsent } = activation;
     const surviving = this.surviving(
       operations[0]!.caller,
       unsent.map(({ request }) => request),
     );
-    const early = operations.filter(({ request }) => surviving.has(request));
+    const early = operations.filter(({ turn, request }) => turn !== unsent || surviving.has(request));
     for (const { name } of early)
       if (!this.warnings.has(name))
         this.warnings.set(
@@ -105,11 +110,14 @@ export class CallOrder {
 
   /**
    * Call it after a command, which is a synchronous use that has no result. `targets` are the objects that it may have changed. A run
-   * may pass only because the command came first.
+   * may pass only because the command came first. An operation of an earlier turn is usually that of an unrelated branch.
    */
   noteCommand(service: string, use: string, targets: readonly unknown[]): void {
     if (this.warnings.has(use)) return;
-    const overtaken = this.operationsOn(service)?.find(({ owner }) => targets.includes(owner()));
+    const activation = runningActivation()!;
+    const overtaken = [...this.pendingOf(activation, service)].find(
+      ({ turn, owner }) => turn === activation.unsent && targets.includes(owner()),
+    );
     if (overtaken !== undefined)
       this.warnings.set(
         use,
@@ -143,16 +151,21 @@ export async function withProgramOrder<Run extends OrderedRun>(
   // A test can count its runs, so one that passes is repeated only if it would get two warnings.
   if (problem === undefined || run.overtaker === undefined || (hasPassed && run.overtaker !== "command"))
     return run;
-  learnt.set(KEEPS_ORDER, []);
-  const ordered = problemIn(await attempt());
+  async function problemWith(...entries: string[]): Promise<string | undefined> {
+    for (const entry of entries) learnt.set(entry, []);
+    const trial = await attempt();
+    for (const entry of entries) learnt.delete(entry);
+    return problemIn(trial);
+  }
+  const ordered = await problemWith(KEEPS_ORDER, IS_TRIAL);
   if (ordered === undefined || (ordered !== problem && !hasPassed)) {
     // An early operation also escapes its stall or wins a race. That must not excuse a bug, so a control run changes only the time.
-    learnt.set(IS_CONTROL, []);
-    const control = problemIn(await attempt());
-    learnt.delete(IS_CONTROL);
-    if (control !== undefined && (ordered === undefined || control === problem)) return attempt();
+    const control = await problemWith(KEEPS_ORDER, IS_TRIAL, IS_CONTROL);
+    if (control !== undefined && (ordered === undefined || control === problem)) {
+      learnt.set(KEEPS_ORDER, []);
+      return attempt();
+    }
   }
-  learnt.delete(KEEPS_ORDER);
   if (hasPassed) return run;
   // After a failure, the stand-ins must show the fakes of the reported run.
   const repeated = await attempt();

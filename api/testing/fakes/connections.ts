@@ -13,18 +13,9 @@ export interface Place {
   waitNanos(): Nanos | undefined;
   /** Call it when the request has reached the fake. `deliver` runs once all earlier requests have been delivered. */
   arrive(deliver: () => void): void;
-  /** Call it before the request takes effect early. The held requests of the caller's earlier turns then do so first. */
-  beginEarlier(): void;
 }
 
-interface Request {
-  /** Identifies the turn in which the caller has made it. */
-  readonly turn: object;
-  /** Lets it take effect although it has not arrived. A second call does nothing. */
-  begin(): void;
-}
-
-interface Entry extends Request {
+interface Entry {
   deliver(): void;
   hasArrived: boolean;
   /** The time at which a held request is sent. */
@@ -61,10 +52,10 @@ export class Connections {
     this.host = host;
   }
 
-  /** Adds a request that a caller has just made. */
-  enqueue(caller: TracedCall, connection: object, request: Request): Place {
+  /** Adds a request that a caller has just made. `deliverUnsent` runs if the caller ends while a fault holds that request. */
+  enqueue(caller: TracedCall, connection: object, deliverUnsent: () => void): Place {
     const queue = this.queueOf(caller, connection);
-    const entry: Entry = { ...request, deliver: request.begin, hasArrived: false, sendNanos: 0 };
+    const entry: Entry = { deliver: deliverUnsent, hasArrived: false, sendNanos: 0 };
     queue.add(entry);
     return {
       // Faults drop requests in the order of their calls, so no later request has arrived yet.
@@ -77,11 +68,6 @@ export class Connections {
           if (each === entry) break;
           else sendNanos = Math.max(sendNanos, each.sendNanos);
         return sendNanos - this.clock.nowNanos;
-      },
-      beginEarlier() {
-        for (const each of queue)
-          if (each.turn === entry.turn) break;
-          else each.begin();
       },
       arrive: (deliver) => {
         // The end of the caller may have delivered it while it was on its way.

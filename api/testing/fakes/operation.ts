@@ -21,7 +21,7 @@ import {
 import { captureSite, type Site } from "../../../models/system/user-code/source-line.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { Place } from "./connections.ts";
+import type { PendingOperation } from "./call-order.ts";
 import { FilledArguments, type Sent } from "./filled-arguments.ts";
 import type { Passer } from "./identity/callbacks.ts";
 import { handlingOf, mayWait, sourceOf } from "./identity/method-source.ts";
@@ -108,6 +108,9 @@ export class Operation implements Passer {
   private jobs: Job[] = [];
   private readonly callbackErrors = new Set<unknown>();
   private outcome: Outcome | undefined;
+  /** The entry of this operation in `allPending`, from which it is removed when its method begins. */
+  private pending: PendingOperation | undefined;
+  private readonly allPending: Set<PendingOperation>;
   private filled: FilledArguments | undefined;
   /** Whether the method has ended, and its reply brings changes to its arguments. */
   private hasChanges = false;
@@ -127,6 +130,7 @@ export class Operation implements Passer {
     this.services = services;
     this.activation = activation;
     this.callee = callee;
+    this.allPending = services.order.pendingOf(activation, callee.service);
     this.startNanos = activation.scope.nowNanos;
     this.site = callee.origin?.site ?? captureSite(FRAMES);
   }
@@ -151,12 +155,12 @@ export class Operation implements Passer {
     // An original callback can get the async context of its caller only through the method.
     const around: InContext | undefined = inContext ?? (this.relaysCalls ? inCaller : undefined);
     let hasBegun = false;
-    function begin(): void {
-      if (!hasBegun) {
-        hasBegun = true;
-        services.track(runMethod);
-      }
-    }
+    const begin = (): void => {
+      if (hasBegun) return;
+      hasBegun = true;
+      this.allPending.delete(this.pending!);
+      services.track(runMethod);
+    };
     const runMethod = async (): Promise<void> => {
       let result: unknown;
       const outcome = await outcomeOf(async () => {
@@ -254,13 +258,20 @@ export class Operation implements Passer {
   ): FunctionSteps<void> {
     const { services, caller, callee } = this;
     const connection = begin === undefined ? callee.transaction : callee.connection;
-    const place = connection && this.enqueue(connection, () => send()());
+    const place = connection && services.connections.enqueue(caller, connection, () => send()());
     const request: TestRequest = {
       ...target,
       op: "external",
-      hold: (nanos) => place?.hold(nanos),
-      drop: () => place?.drop(),
+      hold: (nanos) => {
+        this.noteHeld();
+        place?.hold(nanos);
+      },
+      drop: () => {
+        this.allPending.delete(this.pending!);
+        place?.drop();
+      },
       send: (nanos) => {
+        if (nanos > 0) this.noteHeld();
         const arrive = send();
         const deliver = (reply: () => void): void => {
           this.reply = reply;
@@ -277,18 +288,9 @@ export class Operation implements Passer {
       },
     };
     if (begin !== undefined) {
-      const { name, service, owner } = callee;
-      function beginEarly(): void {
-        place?.beginEarlier();
-        begin!();
-      }
-      services.order.noteUnsent(this.activation, service, {
-        name,
-        request,
-        caller,
-        owner,
-        begin: beginEarly,
-      });
+      const { name, owner } = callee;
+      this.pending = { name, owner, request, caller, begin, turn: this.activation.unsent, isHeld: false };
+      this.allPending.add(this.pending);
     }
     const traced = caller.operation(target.name, shown, this.site);
     if (traced !== undefined) caller.attribute(request, traced);
@@ -298,11 +300,8 @@ export class Operation implements Passer {
     if (error) throw services.usesV3() ? Object.assign(error, { code: "ETIMEDOUT" }) : error;
   }
 
-  private enqueue(connection: object, begin: () => void): Place {
-    return this.services.connections.enqueue(this.caller, connection, {
-      turn: this.activation.unsent,
-      begin,
-    });
+  private noteHeld(): void {
+    if (this.pending !== undefined) this.pending.isHeld = true;
   }
 
   private traceReply(traced: TracedOperation, outcome: Outcome | undefined): void {
@@ -319,11 +318,13 @@ export class Operation implements Passer {
   private readonly close = (): void => {
     const { services, caller, callee } = this;
     this.isClosed = true;
+    // A late request is meant to follow whatever its caller does after the timeout.
+    this.allPending.delete(this.pending!);
     caller.endListeners.delete(this.close);
     for (const job of this.jobs.splice(0)) {
       const error = disconnection(`the caller of ${callee.name}(...)`);
       const end = (): void => job.end({ error });
-      const place = callee.transaction && this.enqueue(callee.transaction, end);
+      const place = callee.transaction && services.connections.enqueue(caller, callee.transaction, end);
       services.send(0, place ? () => place.arrive(end) : end);
     }
   };

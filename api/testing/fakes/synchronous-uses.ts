@@ -9,7 +9,7 @@ import { isFunction, isObject, offers, storedIn } from "./shapes.ts";
 /** Returns undefined if a use overtakes nothing. The checks below are then skipped, because looking a part up can run a getter. */
 function orderFor({ service }: Part): CallOrder | undefined {
   const order = currentServices()?.order;
-  return order?.hasUnsent(service) ? order : undefined;
+  return order?.hasPending(service) ? order : undefined;
 }
 
 /** Reading a method or a group of methods overtakes nothing, because only its later use acts on the fake. */

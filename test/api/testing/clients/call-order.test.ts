@@ -325,6 +325,64 @@ test("adding a listener after an operation causes no warning", async () => {
   expect(warnings()).toEqual([]);
 });
 
+test("concurrent branches that each configure a client pass every fault", { timeout: 0 }, () =>
+  fc.assert(
+    fc.asyncProperty(
+      fc.integer({ min: 2, max: 3 }),
+      fc.constantFrom("now", "ticks"),
+      fc.boolean(),
+      async (count, kind, readsFirst) => {
+        const [client, other] = externalClients();
+        async function branch(id) {
+          if (readsFirst) await tolerating(other.now(id));
+          function send() {
+            client.setMode(id);
+            return client[kind](id);
+          }
+          await tolerating(send().catch(send));
+        }
+        const f = async () => await Promise.all(["x", "y", "z"].slice(0, count).map(branch));
+        await checkEveryFault(
+          { f },
+          async (cluster) => {
+            await tolerating(cluster.call("f"));
+            await cluster.settle();
+            for (const text of client.state().done) expect(text).toMatch(/^(.) \1 /);
+          },
+          // A duplicate call would share the fake's mode with the original.
+          { faults: ["crash", "timeout", "stall", "late", "long", "outage", "pause", "node"] },
+        );
+      },
+    ),
+    { seed: 4, numRuns: Math.ceil(numRuns / 15) },
+  ),
+);
+
+test("program order does not excuse a cancellation that overtakes a stalled request", async () => {
+  const jobs = external("jobs", () => ({
+    isRunning: false,
+    async start() {
+      this.isRunning = true;
+    },
+    async ping() {},
+    note() {},
+    cancel() {
+      this.isRunning = false;
+    },
+  }));
+  async function f() {
+    await Promise.all([jobs.ping(), jobs.note()]);
+    const started = jobs.start();
+    await sleep(100);
+    jobs.cancel();
+    await started;
+  }
+  const body = (cluster) => cluster.call("f").then(() => expect(jobs.isRunning).toBe(false));
+  await expect(checkEveryFault({ f }, body, { faults: ["stall"] })).rejects.toThrow(
+    '"seed 1, stall before f#1.2"',
+  );
+});
+
 test("an early operation has no effect during the body's outage", async () => {
   const [client] = externalClients();
   const batches = [["now", "command"].map((kind) => ({ kind, target: 0 }))];
