@@ -89,6 +89,8 @@ export function runBody(
   workMax = Infinity,
 ): Promise<Run> {
   if (schedule.keepsOrder) deployment.learnt.set(KEEPS_ORDER, []);
+  // A replay text states both kinds of order, and must repeat its run even if another order would pass.
+  if (deployment.options.replay !== undefined) return runWithRemedies(deployment, body, schedule, workMax);
   return withProgramOrder(() => runWithConnections(deployment, body, schedule, workMax), deployment.learnt);
 }
 
@@ -102,9 +104,9 @@ async function runWithConnections(
   schedule: Schedule,
   workMax: number,
 ): Promise<Run> {
-  const run = await runWithRemedies(deployment, body, { isBeforeV4: true, ...schedule }, workMax);
-  const isReplay = schedule.isBeforeV4 !== undefined;
-  if (isReplay || !run.hasReordered || !("error" in run.outcome)) return { ...run, schedule };
+  const run = await runWithRemedies(deployment, body, { ...schedule, isBeforeV4: true }, workMax);
+  const hasFailed = "error" in run.outcome && run.inconclusive === undefined;
+  if (!hasFailed || !run.hasReordered) return { ...run, schedule };
   return runWithRemedies(deployment, body, schedule, workMax);
 }
 

@@ -13,9 +13,9 @@ import type { EarlyTurns } from "./early-turns.ts";
 
 /** The entry of `learnt` that turns program order on. */
 export const KEEPS_ORDER = "functions keep their program order";
-/** With this entry too, a held request is still overtaken. That may be a real race, so it must not justify program order. */
+/** Marks a trial of program order, in which a delayed request is still overtaken. A real race must not justify the switch. */
 const IS_TRIAL = "program order is on trial";
-/** With this further entry, an operation begins equally early, but only after the function's synchronous code. */
+/** Marks a trial's control run, in which an operation begins equally early, but only after the function's synchronous code. */
 const IS_CONTROL = "operations are early but overtaken";
 
 /** An operation whose method has not begun, and whose request no fault has dropped so far. */
@@ -141,14 +141,14 @@ function problemIn({ outcome, inconclusive, toleratedError }: OrderedRun): strin
   return isError(outcome.error) ? outcome.error.message : typeof outcome.error;
 }
 
-/** Repeats a run that has gone wrong in program order, and keeps that order if its lack was the cause. */
+/** Makes a run. If overtaking has caused a problem in it, switches the test to program order and returns the repeated run. */
 export async function withProgramOrder<Run extends OrderedRun>(
   attempt: () => Promise<Run>,
   learnt: Learnt,
 ): Promise<Run> {
   const run = await attempt();
   const [problem, hasPassed] = [problemIn(run), "value" in run.outcome];
-  // A test can count its runs, so one that passes is repeated only if it would get two warnings.
+  // A test can count its runs, so one that passes is repeated only if a command has overtaken and all calls of a function have failed.
   if (problem === undefined || run.overtaker === undefined || (hasPassed && run.overtaker !== "command"))
     return run;
   async function problemWith(...entries: string[]): Promise<string | undefined> {

@@ -2,6 +2,7 @@
 
 import type { TracedCall } from "../../../models/system/operations/trace.ts";
 import type { Nanos } from "../../../sim/units.ts";
+import { isFunction, isObject, storedIn } from "./shapes.ts";
 
 /** A request's place in the queue of its connection. */
 export interface Place {
@@ -29,11 +30,23 @@ interface Host {
   usesV4(): boolean;
 }
 
-/** The callback of such a method gets a transaction, which uses one connection. `name` is a text such as `.transaction().execute`. */
+/** Whether a method's name suggests that its callback gets a transaction, which uses one connection. For example, `.transaction().execute`. */
 export const beginsTransaction = (name: string): boolean => /transaction(?!s)|\.(tx|begin)$/i.test(name);
+
+/**
+ * Returns the value if its methods show that it is a connection. This is stricter than `isConnection`, because a wrong guess
+ * would hide a race: a deployment also has `rollback`, and the proxy of an RPC client seems to have every method.
+ */
+export function asConnection(value: unknown): object | undefined {
+  const has = (key: string): boolean => isObject(value) && isFunction(storedIn(value, key));
+  const keepsOrder = has("query") ? has("release") || has("rollback") : has("commit") && has("rollback");
+  return keepsOrder ? (value as object) : undefined;
+}
 
 /** The connections of the option `singleConnection`, which applies to a replay of any version. */
 const declared = new WeakSet<object>();
+
+export const isDeclared = (connection: object | undefined): boolean => declared.has(connection!);
 
 export function declaredConnection(): object {
   const connection = {};
@@ -73,7 +86,7 @@ export class Connections {
         // The end of the caller may have delivered it while it was on its way.
         if (!queue.has(entry)) return;
         const [first] = queue;
-        if (first === entry || declared.has(connection) || this.host.usesV4()) {
+        if (first === entry || isDeclared(connection) || this.host.usesV4()) {
           Object.assign(entry, { deliver, hasArrived: true });
           this.advance(caller, queue);
         } else {

@@ -8,7 +8,11 @@ import { type Activation, awaiting, type Relay } from "../../../models/async/act
 import { runningScope, WatchedPromise } from "../../../models/async/scope.ts";
 import { OperationError, sleep } from "../../../models/boki/client/log-api.ts";
 import type { FunctionSteps } from "../../../models/functions/requests.ts";
-import { askTest, type ExternalTarget, type TestRequest } from "../../../models/functions/test-requests.ts";
+import {
+  askTest,
+  type ExternalRequest,
+  type ExternalTarget,
+} from "../../../models/functions/test-requests.ts";
 import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts";
 import { showData } from "../../../models/system/operations/show-value.ts";
 import {
@@ -22,6 +26,7 @@ import { captureSite, type Site } from "../../../models/system/user-code/source-
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { PendingOperation } from "./call-order.ts";
+import { isDeclared } from "./connections.ts";
 import { FilledArguments, type Sent } from "./filled-arguments.ts";
 import type { Passer } from "./identity/callbacks.ts";
 import { handlingOf, mayWait, sourceOf } from "./identity/method-source.ts";
@@ -189,7 +194,7 @@ export class Operation implements Passer {
       this.reply();
     };
     const { name, service, origin } = callee;
-    const isOrdered = callee.isOrdered || callee.connection !== undefined;
+    const isOrdered = callee.isOrdered || isDeclared(callee.connection);
     const target = { name, service, isOrdered, isIndirect: callee.isIndirect || inContext !== undefined };
     this.caller.endListeners.add(this.close);
     const steps = this.steps(target, origin?.given ?? given, begin, inCaller);
@@ -259,11 +264,11 @@ export class Operation implements Passer {
     const { services, caller, callee } = this;
     const connection = begin === undefined ? callee.transaction : callee.connection;
     const place = connection && services.connections.enqueue(caller, connection, () => send()());
-    const request: TestRequest = {
+    const request: ExternalRequest = {
       ...target,
       op: "external",
       hold: (nanos) => {
-        this.noteHeld();
+        if (this.pending !== undefined) this.pending.isHeld = true;
         place?.hold(nanos);
       },
       drop: () => {
@@ -271,7 +276,7 @@ export class Operation implements Passer {
         place?.drop();
       },
       send: (nanos) => {
-        if (nanos > 0) this.noteHeld();
+        if (nanos > 0) request.hold(nanos);
         const arrive = send();
         const deliver = (reply: () => void): void => {
           this.reply = reply;
@@ -280,7 +285,7 @@ export class Operation implements Passer {
         };
         if (place === undefined) return services.send(nanos, deliver);
         const pending = services.send(nanos, (reply) => place.arrive(() => deliver(reply)));
-        // The usual polling would lengthen a stall by up to an eighth.
+        // `pending` polls with a growing interval, so a request behind a stall would notice its reply up to an eighth later.
         return () => {
           const waitNanos = place.waitNanos();
           return waitNanos === undefined ? pending() : waitNanos + 2 * ONE_WAY_NANOS;
@@ -298,10 +303,6 @@ export class Operation implements Passer {
     const error = (yield* askTest(request)).failed && new OperationError(`${target.name} failed: timeout`);
     if (traced !== undefined) this.traceReply(traced, error ? { error } : this.outcome);
     if (error) throw services.usesV3() ? Object.assign(error, { code: "ETIMEDOUT" }) : error;
-  }
-
-  private noteHeld(): void {
-    if (this.pending !== undefined) this.pending.isHeld = true;
   }
 
   private traceReply(traced: TracedOperation, outcome: Outcome | undefined): void {

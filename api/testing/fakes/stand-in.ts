@@ -9,7 +9,7 @@ import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { CLASS_KEYS, exposeBetweenRuns, mayBorrow } from "./borrowed-methods.ts";
-import { beginsTransaction } from "./connections.ts";
+import { asConnection, beginsTransaction } from "./connections.ts";
 import { holdsListeners } from "./copied-emitters.ts";
 import { internalsOf } from "./identity/internals.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
@@ -230,7 +230,11 @@ function exposed(part: Part, isElement = false): unknown {
   if (services && (isAwaitedStream(value, services) || needsRelays(part, value, services)))
     return standIn(part);
   currentServices()?.members.noteSeen(part.current, value);
-  if (!isElement && offers(value, isFunction)) return standIn(part);
+  if (!isElement && offers(value, isFunction)) {
+    // A group of the fake's own methods serves all its callers, so only a part of a result can be a connection.
+    const connection = part.connection ?? (part.name.includes("()") ? asConnection(value) : undefined);
+    return standIn(connection === part.connection ? part : { ...part, connection });
+  }
   if (services === undefined && part.hasRun()) return watchedForBody(part, value);
   if (services !== undefined && isStream(value)) services.noteStream(part.name, value);
   const handles = partsIn(value).filter(
@@ -258,7 +262,7 @@ function received(part: Part, value: unknown, services: Services): unknown {
     noteUse: undefined,
     isIndirect,
     isOrdered: part.isOrdered || isConnection(each),
-    connection: part.connection ?? (isConnection(each) ? (each as object) : undefined),
+    connection: part.connection ?? asConnection(each),
   });
   if (offers(value, isAsync))
     return services.returned.shown(value, part) ?? standIn(partFor(value, part.isIndirect));

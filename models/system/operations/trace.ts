@@ -107,7 +107,7 @@ export class TracedCall {
   instance: number | undefined;
   /** The operation that made the latest request, unless the clock has been read since. */
   lastOwner: TracedOperation | undefined;
-  /** The point of its latest request, which the worker updates. */
+  /** Has the number of the execution's latest request. The worker keeps updating this object. */
   latest: OperationPoint | undefined;
   /** The steps that a workflow has begun. Undefined in a callee that is part of a transaction. */
   steps: number | undefined;

@@ -383,6 +383,14 @@ test("program order does not excuse a cancellation that overtakes a stalled requ
   );
 });
 
+test("a replay text without `ordered` repeats its failure", async () => {
+  const [client] = externalClients();
+  const f = async () => await Promise.all([client.now("x"), client.count()]);
+  const body = async (cluster) => expect((await cluster.call("f"))[1], "count").toBe(1);
+  await expect(runOnce({ f }, body, { replay: "seed 1, v3" })).rejects.toThrow(/^count/);
+  await runOnce({ f }, body, { replay: "seed 1, v3, ordered" });
+});
+
 test("an early operation has no effect during the body's outage", async () => {
   const [client] = externalClients();
   const batches = [["now", "command"].map((kind) => ({ kind, target: 0 }))];

@@ -30,6 +30,12 @@ function createDb() {
     $transaction: async (callback) => await within(callback, { query }),
     begin: async (callback) => await within(callback, { table: () => ({ query }) }),
     transactions: { each: async (callback) => await callback({ query }) },
+    open: () => ({ query, async commit() {}, async rollback() {} }),
+    lease: async () => ({ client: { query, release() {} } }),
+    deploy: async () => ({ notify: query, async rollback() {} }),
+    route: async () =>
+      new Proxy({}, { get: (_, key) => (key === "then" || typeof key === "symbol" ? undefined : query) }),
+    migrations: { query, async rollback() {} },
     session: async () => ({ query }),
     withClient: async (callback) => await callback({ query }),
   };
@@ -41,6 +47,8 @@ const ORDERED = {
   started: async (db, use) => use((await db.start()).query),
   transaction: (db, use) => db.$transaction(async (tx) => await use(tx.query)),
   builder: (db, use) => db.begin(async (tx) => await use((number) => tx.table().query(number))),
+  field: async (db, use) => use((await db.lease()).client.query),
+  synchronous: (db, use) => use(db.open().query),
   declared: (db, use) => use(db.query),
 };
 const UNORDERED = {
@@ -48,6 +56,9 @@ const UNORDERED = {
   session: async (db, use) => use((await db.session()).query),
   callback: (db, use) => db.withClient(async (client) => await use(client.query)),
   collection: (db, use) => db.transactions.each(async (row) => await use(row.query)),
+  deployment: async (db, use) => use((await db.deploy()).notify),
+  rpcClient: async (db, use) => use((await db.route()).send),
+  group: (db, use) => use(db.migrations.query),
   twoConnections: async (db, use) => {
     const clients = [await db.connect(), await db.connect()];
     return use((number) => clients[number % 2].query(number));
@@ -120,7 +131,7 @@ test("a fault before a request loses exactly the requests that it prevents", { t
         const at = place % (all.length - 1);
         const isDeclared = shape === ORDERED.declared;
         const { functions, logAfter } = testOf(shape, program, isDeclared);
-        const replay = `seed 1, v4, ${kind} before f#1.${at + (isDeclared ? 1 : 2)}${kind === "outage" ? " for 70 min" : ""}`;
+        const replay = `seed 1, v4, ${kind} before f#1.${at + (isDeclared || shape === ORDERED.synchronous ? 1 : 2)}${kind === "outage" ? " for 70 min" : ""}`;
         const log = await runOnce(functions, logAfter, { replay });
         const queries = { stall: all, timeout: all.toSpliced(at, 1) }[kind] ?? all.slice(0, at);
         expect(log).toEqual(
@@ -226,6 +237,24 @@ test("a test that passes although its renewals overtake a stalled request still 
   }
   const { runs } = await checkEveryFault({ f }, body, { faults: ["stall"], runs: 12 });
   expect([hasRenewedAlone, bodies]).toEqual([true, runs]);
+});
+
+test("a reordered run whose failure proves nothing is not repeated", async () => {
+  const { functions } = testOf(ORDERED.pooled, TWO_AT_ONCE, false);
+  let bodies = 0;
+  async function body(cluster) {
+    bodies++;
+    let hasEnded = false;
+    const call = cluster.call("f").then(
+      () => (hasEnded = true),
+      () => {},
+    );
+    await cluster.sleep("2s");
+    expect(hasEnded).toBe(true);
+    await call;
+  }
+  const { runs } = await checkEveryFault(functions, body, { faults: ["long"], runs: 5 });
+  expect(bodies).toBe(runs);
 });
 
 test("`singleConnection` leaves no request late", async () => {
