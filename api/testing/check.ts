@@ -14,6 +14,7 @@ import { runDoubts } from "./run-doubts.ts";
 import { parseSchedule, type Schedule } from "./schedule.ts";
 import { hasFailed, shrunk } from "./shrink.ts";
 import type { Cluster, Coverage, SearchOptions, TestFunctions, TestOptions } from "./types.ts";
+import { watching } from "./watched-runs.ts";
 
 const SINGLE_RUNS_MAX = 2_000;
 /** By default, a small test uses the time that Vitest's timeout of 5 s leaves it, and every test gets some further runs. */
@@ -74,8 +75,21 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
     return { ...counts, operations: operations.length, singleFaults, isComplete };
   }
   const doubt = (text: string): void => reportDoubt(text, options);
+  const run = (schedule: Schedule): Promise<Run> =>
+    runBody(deployment, body, schedule, 3 * baseline.work + SPARE_WORK);
+  const watchedRun = watching(run, deployment);
+  // The first two runs have no fault.
+  let { runs: runsMax = 2 + SINGLE_RUNS_MAX } = options;
+  const second =
+    options.replay === undefined && runsMax > 1
+      ? await watchedRun(baseline.schedule, (each) => repeatDifferenceOf(baseline, each) !== undefined)
+      : undefined;
   const doubtOnce = runDoubts(deployment);
-  doubtOnce(baseline);
+  doubtOnce({
+    ...baseline,
+    unfoundedWarnings: second?.unfoundedWarnings ?? [],
+    cautions: [...baseline.cautions, ...(second?.cautions ?? [])],
+  });
   if (options.replay !== undefined) {
     doubt("checkEveryFault made only the run of the option replay. Remove that option to check every fault.");
     return coverage();
@@ -90,12 +104,10 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
       "checkEveryFault found no operation at which it can place a fault, so it checks no failure. A call of a mock is not an operation; wrap the mock in external(...).",
     );
 
-  const run = (schedule: Schedule): Promise<Run> =>
-    runBody(deployment, body, schedule, 3 * baseline.work + SPARE_WORK);
   const hasSeveralCalls = new Set(operations.map(({ method, call }) => `${method} ${call}`)).size > 1;
   async function attempt(schedule: Schedule): Promise<Run> {
     counts.runs++;
-    const result = await judgedByWaiting(await run(schedule), run);
+    const result = await judgedByWaiting(await watchedRun(schedule, hasFailed), run);
     doubtOnce(result);
     if (!hasFailed(result)) return result;
     const smallest = await shrunk(result, run, hasSeveralCalls);
@@ -113,11 +125,9 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
     counts[injected.length < schedule.faults.length ? "interleavings" : kind]++;
   }
 
-  // The first two runs have no fault.
-  let { runs: runsMax = 2 + SINGLE_RUNS_MAX } = options;
-  if (counts.runs < runsMax) {
+  if (second !== undefined) {
     counts.runs++;
-    expectRepeatable(baseline, await run(baseline.schedule));
+    expectRepeatable(baseline, second);
   }
   for (const fault of singles.slice(0, runsMax - counts.runs)) {
     const { monitor } = await attempt({ ...baseline.schedule, faults: [fault] });
@@ -170,10 +180,16 @@ const hasReturnedLate = ({ monitor }: Run, name: string, { message }: Error): bo
   message === `the call of ${name} failed: timeout` &&
   monitor.trace!.executions.findLast(({ method }) => method === methodOf(name))?.hasReturned === true;
 
+/** If only one run has given a fake the original callbacks, its trace lacks their operations. */
+const areComparable = (first: Run, second: Run): boolean =>
+  (first.demotedCallbacks ?? 0) === (second.demotedCallbacks ?? 0);
+
+const repeatDifferenceOf = (first: Run, second: Run): string | undefined =>
+  areComparable(first, second) ? differenceOf(first, second, differOnlyInIds) : undefined;
+
 function expectRepeatable(first: Run, second: Run): void {
-  // If only one run has given a fake the original callbacks, its trace lacks their operations.
-  if ((first.demotedCallbacks ?? 0) !== (second.demotedCallbacks ?? 0)) return;
-  const difference = differenceOf(first, second, differOnlyInIds);
+  if (!areComparable(first, second)) return;
+  const difference = repeatDifferenceOf(first, second);
   if (difference !== undefined) throw new Error(`two runs of the test without faults differ:\n${difference}`);
   const inIds = differenceOf(first, second);
   if (inIds !== undefined)

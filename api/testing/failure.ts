@@ -102,6 +102,7 @@ export function failureOf(run: Run, deployment: TestDeployment, context: Failure
     lines.map((line) => `  ${line}`).join("\n"),
     ...hints,
     run.omission,
+    run.reordering,
     schedule.faults.some(({ kind }) => kind === "lag") && STALE_READ,
     run.omission === undefined &&
       schedule.faults.some(({ isLong, kind }) => isLong && kind !== "outage") &&

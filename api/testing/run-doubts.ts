@@ -36,6 +36,7 @@ export function runDoubts(deployment: TestDeployment): (run: Run) => void {
     if (run.passedEarly) once((text) => console.warn(text), PASSED_EARLY, true);
     for (const warning of [...(run.wrapperWarnings ?? []), ...run.cautions])
       once((text) => console.warn(text), warning, false);
+    for (const warning of run.unfoundedWarnings) reported.add(warning);
     for (const warning of run.warnings) once(reportWarning, warning, false);
   };
 }

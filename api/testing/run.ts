@@ -61,6 +61,8 @@ export interface Run extends RunWithWrappers {
   readonly guesses: readonly string[];
   /** Whether the run has used program order. */
   readonly keepsOrder: boolean;
+  /** See `CallOrder.reordering`. */
+  readonly reordering: string | undefined;
   readonly overtaker: OrderedRun["overtaker"];
   readonly toleratedError: OrderedRun["toleratedError"];
   /** Whether a function has given a method a callback and has ignored its promise. */
@@ -69,6 +71,10 @@ export interface Run extends RunWithWrappers {
   readonly overloads: readonly string[];
   /** See `stuckIn`. */
   readonly stuckCallbacks: readonly string[];
+  /** See `EscapedObjects.steps`. */
+  readonly watchingSteps: number;
+  /** See `Escapes.unfoundedWarnings`. */
+  readonly unfoundedWarnings: readonly string[];
 }
 
 /** These stop a test that never ends, after a few seconds of real time. */
@@ -257,8 +263,11 @@ function attempt(
       lostSubscriptions: [...lostSubscriptions],
       guesses: [...services.fills.warnings.values(), ...services.order.warnings.values()],
       keepsOrder: services.order.isKept,
+      reordering: services.order.reordering,
       overtaker: services.order.overtaker,
       toleratedError: isUndisturbed ? [...callErrors.values()].find(Boolean) : undefined,
+      watchingSteps: services.escapes?.objects.steps ?? 0,
+      unfoundedWarnings: services.escapes?.unfoundedWarnings ?? [],
       stuckCallbacks: stuckIn(services.callsWithCallbacks),
       mayHaveNodeStyle: services.callsWithCallbacks.some(isIgnored),
       overloads: overloadsIn(services.predictedCalls, deployment, "error" in end.outcome),

@@ -39,6 +39,8 @@ export interface Schedule {
   readonly faults: readonly OperationFault[];
   /** The waits of the body end no earlier than this. Such a run is only compared with another, and has no text. */
   readonly waits?: WaitEnds;
+  /** Whether the run warns about calls on objects that have escaped from fakes. This changes no operation, so it has no text. */
+  readonly watchesEscapes?: boolean;
 }
 
 /** For example `seed 1, crash after order#1.6`: a crash after request 6 of the first execution of `order`. */

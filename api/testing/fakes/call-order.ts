@@ -41,6 +41,8 @@ type Learnt = TestDeployment["learnt"];
 export class CallOrder {
   /** A warning for each command that has overtaken an operation on its own object, or for each method that has begun early. */
   readonly warnings: Map<string, string> = new Map();
+  /** Describes the first operation that has reached a fake before an earlier one of the same function. */
+  reordering: string | undefined;
   private hasOvertaken = false;
   private readonly learnt: Learnt;
   private readonly turns: EarlyTurns;
@@ -68,6 +70,13 @@ export class CallOrder {
     const services = this.pending.get(activation)!;
     if (!services.has(service)) services.set(service, new Set());
     return services.get(service)!;
+  }
+
+  /** Call it when the method of an operation begins, unless a connection keeps its order. */
+  noteArrival(operation: PendingOperation, pending: ReadonlySet<PendingOperation>, service: string): void {
+    const [first] = pending;
+    if (first !== operation && pending.has(operation))
+      this.reordering ??= `${operation.name}(...) reached the fake before an earlier ${first!.name}(...) of the same function, as it can with a pool or over HTTP. If the real client is one connection, as ioredis is, give external("${service}", ...) the option { singleConnection: true }.`;
   }
 
   /** Whether the running function has an operation that its use of a service would overtake. */

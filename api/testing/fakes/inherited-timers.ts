@@ -3,12 +3,12 @@
  * loop fires them while it can. The fakes' loop takes over when the function has ended, crashed or paused.
  */
 
-import { AsyncLocalStorage } from "node:async_hooks";
 import type { Scope } from "../../../models/async/scope.ts";
 import { Timers } from "../../../models/async/timers.ts";
 import { tracedCall } from "../../../models/system/operations/trace.ts";
 import type { Heir } from "../../../scenarios/sandbox/simulated-timers.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
+import { OwnStorage } from "./async-context.ts";
 
 /** A function that has not ended is taken to be paused if its timer is this late. */
 const PAUSED_NANOS: Nanos = SECOND;
@@ -25,7 +25,7 @@ interface Host {
 export class InheritedTimers implements Heir {
   readonly scope: Scope;
   /** It has a value in `create`, and in the code that continues from there. */
-  private readonly inCreate = new AsyncLocalStorage<true>();
+  private readonly inCreate = new OwnStorage<true>();
   private readonly timers = new Timers();
   private readonly clock: { readonly nowNanos: Nanos };
   private readonly host: Host;

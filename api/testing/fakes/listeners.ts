@@ -12,10 +12,11 @@ import { type TracedCall, tracedCall } from "../../../models/system/operations/t
 import { isBug, lostListeners } from "../../../models/system/user-code/error-details.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
+import type { InContext } from "./async-context.ts";
 import { sourceOf } from "./identity/method-source.ts";
 import { disconnection, type Operation, outcomeOf } from "./operation.ts";
 import { LISTENERS, type WakingListener } from "./remedies.ts";
-import { type InContext, ONE_WAY_NANOS, type Services } from "./services.ts";
+import { ONE_WAY_NANOS, type Services } from "./services.ts";
 import {
   has,
   implementationOf,

@@ -3,8 +3,8 @@
  * instead keep the member that a function has read, and a wrapper must reach the member that it has replaced.
  */
 
-import { AsyncLocalStorage } from "node:async_hooks";
 import { runningActivation } from "../../../models/async/activation.ts";
+import { OwnStorage } from "./async-context.ts";
 import { isObject, type Method, membersOf } from "./shapes.ts";
 
 /** The function with which a stand-in looks its member up. */
@@ -29,7 +29,7 @@ export class Members {
     body: new WeakMap(),
   };
   /** The wrappers that have called the running code. */
-  private readonly wrappers = new AsyncLocalStorage<readonly Method[]>();
+  private readonly wrappers = new OwnStorage<readonly Method[]>();
 
   noteSeen(lookup: Lookup, member: object): void {
     this.seen.set(lookup, member);

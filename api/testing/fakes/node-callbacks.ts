@@ -12,6 +12,8 @@ import { isAsync, isFunction, isObject, isThenable, type Method } from "./shapes
 
 const ERROR_NAME = /^_*(er|ex|err(or)?|\w+Err(or)?|exception|failure)\d*$/;
 
+export const hasErrorParameter = (callback: Method): boolean => ERROR_NAME.test(firstParameterOf(callback));
+
 function optionsIn(value: unknown): unknown[] {
   const isPlain = isObject(value) && !isProxy(value) && Object.getPrototypeOf(value) === Object.prototype;
   return isPlain ? Object.values(Object.getOwnPropertyDescriptors(value)).map((each) => each.value) : [];

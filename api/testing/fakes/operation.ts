@@ -25,13 +25,14 @@ import {
 import { captureSite, type Site } from "../../../models/system/user-code/source-line.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import type { Nanos } from "../../../sim/units.ts";
+import { type InContext, withUserContext } from "./async-context.ts";
 import type { PendingOperation } from "./call-order.ts";
 import { isDeclared } from "./connections.ts";
 import { FilledArguments, type Sent } from "./filled-arguments.ts";
 import type { Passer } from "./identity/callbacks.ts";
 import { handlingOf, mayWait, sourceOf } from "./identity/method-source.ts";
 import type { CallbackStyle } from "./node-callbacks.ts";
-import { type InContext, ONE_WAY_NANOS, type Services } from "./services.ts";
+import { ONE_WAY_NANOS, type Services } from "./services.ts";
 import {
   isAsync,
   isClass,
@@ -100,6 +101,9 @@ function leaveToFake(shared: unknown): void {
   if (shared instanceof WatchedPromise) Promise.prototype.then.call(shared, undefined, () => {});
 }
 
+/** The contexts in which fakes have invoked callbacks, if they also have the values of those callbacks' callers. */
+const extendedContexts = new WeakSet<InContext>();
+
 export class Operation implements Passer {
   readonly activation: Activation;
   readonly callee: Callee;
@@ -127,6 +131,10 @@ export class Operation implements Passer {
   private readonly callbacks: Method[] = [];
   /** Whether the method has got an unwrapped callback. The calling function then sends that callback's requests for it. */
   private relaysCalls = false;
+  /** Whether the method has got a callback that will run as its caller if the method waits for it. */
+  private hasAsyncCallback = false;
+  /** Whether the method runs in an async context that includes its caller's values. */
+  private hasCallersContext = false;
   private hasRunCallback = false;
   private reply = (): void => {};
   private wakeCaller = (): void => {};
@@ -155,25 +163,37 @@ export class Operation implements Passer {
     const { copy: inputs, ...sent } = this.sent(given, (callback) => this.passed(callback, given));
     const filled = new FilledArguments(callee, given, sent);
     this.filled = filled;
-    const call = (): unknown =>
+    services.escapes?.noteSent(callee.name, inputs, sent);
+    const callInFake = (): unknown =>
       this.verified(services.runningCall.run(this, () => filled.call(() => callee.call(inputs))));
+    // Contexts cannot be merged, so a callback can have the values of both sides only if the method adds to those of its caller.
+    this.hasCallersContext =
+      this.hasAsyncCallback &&
+      !services.isBeforeV3 &&
+      (inContext === undefined || extendedContexts.has(inContext));
+    const call = this.hasCallersContext
+      ? (): unknown => withUserContext(inCaller, activation.scope, callInFake)
+      : callInFake;
     // An original callback can get the async context of its caller only through the method.
     const around: InContext | undefined = inContext ?? (this.relaysCalls ? inCaller : undefined);
     let hasBegun = false;
     const begin = (): void => {
       if (hasBegun) return;
       hasBegun = true;
+      if (callee.connection === undefined)
+        services.order.noteArrival(this.pending!, this.allPending, callee.service);
       this.allPending.delete(this.pending!);
       services.track(runMethod);
     };
     const runMethod = async (): Promise<void> => {
+      const isLate = this.isClosed;
       let result: unknown;
       const outcome = await outcomeOf(async () => {
         result = await (around ? around(call) : call());
         return callee.received(result, false);
       });
       if ("error" in outcome && !this.callbackErrors.has(outcome.error))
-        services.noteError(outcome.error, callee.name);
+        services.noteError(outcome.error, callee.name, isLate);
       if ("error" in outcome && this.hasRunCallback && EARLY_COMMIT.test((outcome.error as Error)?.name))
         services.learnt.set(this.commitsEarly, []);
       this.hasChanges = filled.collect() && (filled.isDeclared || services.usesV3());
@@ -358,6 +378,7 @@ export class Operation implements Passer {
       );
       return callbacks.forStoring(callback, this);
     }
+    this.hasAsyncCallback ||= this.runsAsCaller(callback);
     const method = this.callee.current() as Method;
     const handling = handlingOf(method, given, callback);
     // Only a wrapper can bring a declared client's changes to its callback.
@@ -406,6 +427,15 @@ export class Operation implements Passer {
     return `${this.callee.name}() commits when idle`;
   }
 
+  /** The entry of `learnt` for a callback that returns a promise without being `async`. */
+  private returnsPromise(callback: Method): string {
+    return `${this.callee.name}(${sourceOf(callback)})`;
+  }
+
+  private runsAsCaller(callback: Method): boolean {
+    return isAsync(callback) || this.services.learnt.has(this.returnsPromise(callback));
+  }
+
   /** Repeats the run with wrappers if a method that was predicted not to wait has returned a pending promise. */
   private verified(result: unknown): unknown {
     this.callee.style?.noteResult(result);
@@ -431,7 +461,6 @@ export class Operation implements Passer {
 
   invoke(callback: Method, self: unknown, given: unknown[]): unknown {
     const { services, callee, isOpen } = this;
-    const name = `${callee.name}(${sourceOf(callback)})`;
     callee.style?.noteArguments(given);
     if (isOpen) this.filled?.collectEarly();
     const callWith = (inputs: unknown[]): unknown => {
@@ -440,21 +469,29 @@ export class Operation implements Passer {
       return callee.style ? callee.style.invoke(callback, call, given, isOpen) : call();
     };
     // The fake needs the result of a synchronous callback, such as a predicate, immediately.
-    if (!isOpen || !(isAsync(callback) || services.learnt.has(name)) || !services.usesV3()) {
-      const result = callWith(given);
+    if (!isOpen || !this.runsAsCaller(callback) || !services.usesV3()) {
+      const result =
+        services.escapes && !isAsync(callback)
+          ? services.escapes.invokeInFake(callee.name, { callback, self, given, call: callWith })
+          : callWith(given);
       if (!isThenable(result) || (isOpen && isAsync(callback)) || services.remedies.deliveries.has(result))
         return result;
-      if (isOpen) services.learnt.set(name, []);
+      if (isOpen) services.learnt.set(this.returnsPromise(callback), []);
       else services.warn(`The callback of ${callee.name}(...)`, "it ran after that call had ended");
       return isOpen ? services.callbackResult((resolve, reject) => result.then(resolve, reject)) : result;
     }
     services.callbacks.noteNeeded(callback);
     this.hasRunCallback = true;
+    services.escapes?.noteReceiver(callee.name, self);
     const inputs = given.map((each) => callee.received(each, true));
     const inFake = AsyncLocalStorage.snapshot();
+    // A fake with a queue may invoke the callback in the context of another call.
+    const isExtended = this.hasCallersContext && services.runningCall.getStore() === this;
+    if (isExtended) extendedContexts.add(inFake);
+    const call = (): unknown =>
+      isExtended ? withUserContext(inFake, this.activation.scope, () => callWith(inputs)) : callWith(inputs);
     return this.asCaller(
-      async () =>
-        this.sent(await services.callbackContext.run(inFake, async () => await callWith(inputs))).copy,
+      async () => this.sent(await services.callbackContext.run(inFake, async () => await call())).copy,
       () => this.invoke(callback, self, given),
     );
   }

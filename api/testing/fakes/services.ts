@@ -1,22 +1,24 @@
 /** Runs the fakes of `external(...)` in one run. They have their own event loop, so they survive a caller's crash. */
 
-import { AsyncLocalStorage } from "node:async_hooks";
 import { survivingRequests } from "../../../models/applications/operation-faults.ts";
 import { RUN_IS_OVER, Scope, watchHandovers } from "../../../models/async/scope.ts";
 import type { PendingReply } from "../../../models/functions/test-requests.ts";
 import type { OperationMonitor } from "../../../models/system/operations/monitor.ts";
 import { isBug, isError, networkErrors } from "../../../models/system/user-code/error-details.ts";
+import { isOfLibrary, outsideFilesOf } from "../../../models/system/user-code/source-line.ts";
 import { useHeir } from "../../../scenarios/sandbox/simulated-timers.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { TestDeployment } from "../deployment.ts";
 import type { Schedule } from "../schedule.ts";
+import { type InContext, OwnStorage } from "./async-context.ts";
 import { BorrowedMethods } from "./borrowed-methods.ts";
 import { CallOrder } from "./call-order.ts";
 import { Connections } from "./connections.ts";
 import { CopiedEmitters } from "./copied-emitters.ts";
 import { EarlyTurns } from "./early-turns.ts";
+import { Escapes } from "./escapes/routes.ts";
 import { restoreArguments } from "./filled-arguments.ts";
 import { Fills } from "./fills.ts";
 import { Callbacks } from "./identity/callbacks.ts";
@@ -45,8 +47,9 @@ const MISTAKE =
   /^(Cannot (read|set|destructure|convert|assign|add|delete|mix|use)|Assignment to)| is not (a function|a constructor|(async )?iterable)/;
 const NETWORK = /fetch failed|failed to fetch|network ?(error|request)|load failed|^terminated$/i;
 
-/** Runs code with the values that every `AsyncLocalStorage` had at an earlier time. */
-export type InContext = <Value>(code: () => Value) => Value;
+/** A library need not expect a request on a handle that has been closed meanwhile, and may then throw an error of any class. */
+const isRefusalOfLibrary = (error: unknown): boolean =>
+  isError(error) && /^(Type|Range)Error$/.test(error.name) && isOfLibrary(outsideFilesOf(error)[0] ?? "");
 
 let current: Services | undefined;
 /** The fakes and handles of the latest run, which the test may still read when the run has ended. */
@@ -117,6 +120,7 @@ export class Services {
   readonly watcher: Watcher = new Watcher(
     (method) => this.callbacks.has(method),
     () => this.emitters.forwardSlots(),
+    () => this.escapes,
   );
   readonly emitters: CopiedEmitters = new CopiedEmitters(this.watcher, (listener) =>
     this.strays.noteCallback(listener),
@@ -124,10 +128,12 @@ export class Services {
   readonly members: Members = new Members();
   readonly strays: StrayCalls;
   readonly borrowed: BorrowedMethods;
+  /** It is set only if the run watches for escaped objects. */
+  readonly escapes: Escapes | undefined;
   /** In a fake's code, the operation that has called it. */
-  readonly runningCall: AsyncLocalStorage<object> = new AsyncLocalStorage();
+  readonly runningCall: OwnStorage<object> = new OwnStorage();
   /** In a callback, the fake's context, in which a fake may keep the current transaction. */
-  readonly callbackContext: AsyncLocalStorage<InContext> = new AsyncLocalStorage();
+  readonly callbackContext: OwnStorage<InContext> = new OwnStorage();
   readonly callbacks: Callbacks = new Callbacks(() => this.runningCall.getStore());
   readonly stored: StoredWrappers = new StoredWrappers(this.callbacks, this);
   readonly returned: ReturnedCallbacks;
@@ -148,7 +154,7 @@ export class Services {
   needsV4 = false;
   /** Whether a request has overtaken another on its connection. */
   hasReordered = false;
-  private readonly isBeforeV3: boolean;
+  readonly isBeforeV3: boolean;
   private readonly isBeforeV4: boolean;
   /** For each service that functions have called: whether they have called an async method. */
   readonly hasOperations: Map<string, boolean> = new Map();
@@ -168,7 +174,7 @@ export class Services {
     simulation: Simulation,
     monitor: OperationMonitor,
     learnt: Services["learnt"],
-    { isBeforeV3 = false, isBeforeV4 = false }: Pick<Schedule, "isBeforeV3" | "isBeforeV4">,
+    { isBeforeV3 = false, isBeforeV4 = false, watchesEscapes }: Schedule,
   ) {
     const trace = monitor.trace!;
     this.learnt = learnt;
@@ -185,12 +191,12 @@ export class Services {
       learnt,
       () => this.watcher.isInFake || this.inherited.inherits,
       (name) =>
-        this.warn(
+        this.caution(
           `${name}(...)`,
           "a function called that method on a clone, on another instance or through reflection; call it on the object that external(...) returns",
-          this.cautions,
         ),
     );
+    this.escapes = watchesEscapes ? new Escapes(this) : undefined;
     this.connections = new Connections(this, simulation);
     this.fills = new Fills(learnt);
     this.remedies = new Remedies(learnt);
@@ -251,8 +257,22 @@ export class Services {
     if (this.hasGivenOriginal) this.learnt.set(NEEDS_WRAPPERS, []);
   }
 
-  warn(subject: string, reason: string, list: Set<string> = this.warnings): void {
-    list.add(`${subject} gets no faults, because ${reason}.`);
+  warn(subject: string, reason: string, list: Set<string> = this.warnings): string {
+    const warning = `${subject} gets no faults, because ${reason}.`;
+    list.add(warning);
+    return warning;
+  }
+
+  caution(subject: string, reason: string): void {
+    this.warn(subject, reason, this.cautions);
+  }
+
+  isCallback(value: Method): boolean {
+    return this.callbacks.has(value) || this.returned.isGiven(value);
+  }
+
+  isInOperation(): boolean {
+    return this.runningCall.getStore() !== undefined;
   }
 
   /** Warns at the end of the run if code may have used the stream. An HTTP response has streams that most callers ignore. */
@@ -260,15 +280,18 @@ export class Services {
     if (!isConsumed(stream)) this.streams.set(stream, name);
   }
 
-  /** Ends the run if the error of a fake's method shows a bug. A function may catch a `TypeError` that is thrown on purpose. */
-  noteError(error: unknown, method: string): void {
+  /**
+   * Ends the run if the error of a fake's method shows a bug. A function may catch a `TypeError` that is thrown on purpose. A request
+   * is late if it has arrived after its caller had stopped waiting.
+   */
+  noteError(error: unknown, method: string, isLate: boolean): void {
     const isDeliberate = isError(error) && error.name === "TypeError" && !MISTAKE.test(error.message);
     if (isDeliberate && NETWORK.test(error.message)) networkErrors.add(error);
-    else if (!isDeliberate && isBug(error)) this.scope.fail(error);
+    else if (!isDeliberate && isBug(error) && !(isLate && isRefusalOfLibrary(error))) this.scope.fail(error);
     if (!isError(error)) return;
     this.watcher.watchError(error, (called, isAsynchronous) => {
       if (isAsynchronous)
-        this.warn(`A call of ${called}(...)`, `it goes through an error of ${method}(...)`, this.cautions);
+        this.caution(`A call of ${called}(...)`, `it goes through an error of ${method}(...)`);
     });
   }
 
@@ -290,7 +313,8 @@ export class Services {
     for (const [stream, name] of this.streams)
       if (!isUntouched(stream)) this.warn(`Reading ${name}`, "it is a stream");
     if (this.rejections.length > 0) this.scope.unwind(this.rejections);
-    this.watcher.restore();
+    this.watcher.replacements.restore();
+    this.escapes?.objects.end();
     this.stored.end();
     this.inherited.end();
     this.strays.end();

@@ -11,6 +11,7 @@ import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { CLASS_KEYS, exposeBetweenRuns, mayBorrow } from "./borrowed-methods.ts";
 import { asConnection, beginsTransaction } from "./connections.ts";
 import { holdsListeners } from "./copied-emitters.ts";
+import { unwrapped } from "./escapes/escaped-objects.ts";
 import { internalsOf } from "./identity/internals.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
 import { withRelays } from "./listeners.ts";
@@ -195,8 +196,11 @@ function isForeign(owner: unknown, key: string | symbol): boolean {
 function memberOf(part: Part, key: string | symbol): unknown {
   const owner = part.current();
   const current = (): unknown =>
-    currentServices()?.members.pinned(current) ?? Reflect.get(part.current() as object, key);
-  if (isForeign(owner, key)) return current();
+    currentServices()?.members.pinned(current) ?? unwrapped(Reflect.get(part.current() as object, key));
+  if (isForeign(owner, key)) {
+    const escapes = runningActivation() && currentServices()?.escapes;
+    return escapes && typeof key === "symbol" ? escapes.memberOf(part.name, key, current()) : current();
+  }
   if (PROMISE_METHODS.includes(key) && isThenable(owner) && runningActivation() !== undefined) {
     const query = { ...part, name: part.name.replace(/\(\)$/, ""), current: () => async () => await owner };
     return (...next: []) => (callMethod(query, []) as Promise<unknown>)[key as "then"](...next);
@@ -240,6 +244,7 @@ function exposed(part: Part, isElement = false): unknown {
   const handles = partsIn(value).filter(
     (each) => services === undefined || isFunction(each) || isHandle(part, each, services),
   );
+  if (handles.length === 0 || isCollection(value)) services?.escapes?.noteShown(value, part.name);
   if (handles.length === 0)
     return services === undefined ? value : services.callbacks.withOriginals(watched(part, value, services));
   if (!isCollection(value)) return standIn({ ...part, isIndirect: true });
@@ -306,6 +311,7 @@ function received(part: Part, value: unknown, services: Services): unknown {
     services,
   );
   for (const step of afterCopying) step();
+  services.escapes?.noteShown(result, part.name);
   return result;
 }
 
@@ -341,9 +347,9 @@ function callMethod(part: Part, passed: unknown[]): unknown {
   function call(inputs: unknown[]): unknown {
     part.flush?.();
     const method = current() as Method;
-    const result = services
-      ? services.members.call(method, owner(), inputs)
-      : Reflect.apply(method, owner(), inputs);
+    const apply = (): unknown =>
+      services ? services.members.call(method, owner(), inputs) : Reflect.apply(method, owner(), inputs);
+    const result = services?.escapes ? services.escapes.objects.on("fake", apply) : apply();
     // A mock's matchers must see the function's own callbacks, and not their wrappers.
     const recorded = recordedBy(method) ?? [];
     for (const [i, each] of passed.entries())
@@ -355,7 +361,10 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     isFunction(each)
       ? latestCallbacks()?.known(each, service, activation, !mayWait(current() as Method))
       : undefined;
-  const direct = (): unknown => call(given.map((each) => originalOf(each, part) ?? known(each) ?? each));
+  function direct(wrapped: unknown[] = given): unknown {
+    const inputs = given.map((each) => originalOf(each, part) ?? known(each) ?? each);
+    return call(inputs.map((each, i) => (each === given[i] ? wrapped[i] : each)));
+  }
   if (activation === undefined) {
     const operation = services?.runningCall.getStore() as Operation | undefined;
     const relayed = operation && isAsync(current()) && operation.relayed(() => callMethod(part, given));
@@ -430,19 +439,24 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     return promise;
   }
   if (!part.isIndirect && !hasOperations.has(service)) hasOperations.set(service, false);
-  const { result, startsWork } = callingSynchronously(part, passed, () => services.watcher.call(direct));
+  const { escapes } = services;
+  const { result, startsWork, startsOwnWork } = callingSynchronously(part, passed, () =>
+    services.watcher.call(escapes ? () => escapes.call(name, current() as Method, given, direct) : direct),
+  );
   if (isThenable(result) && !staysDirect && (startsWork || chainMethodsOf(result).length === 0)) {
     learnt.set(entry, chainMethodsOf(result));
     if (!startsWork && !(result instanceof Promise)) learnt.set(lazy, []);
     return result;
   }
-  if (startsWork)
-    services.warn(
+  if (startsWork) {
+    const warning = services.warn(
       `The work that ${name}(...) starts`,
       isNodeStyle
         ? "the function uses a callback instead of a promise"
         : "that method does not return a plain promise",
     );
+    escapes?.noteWork(warning, startsOwnWork);
+  }
   const handle = { ...resultOf(part), current: oncePerRun(direct, result) };
   return isThenable(result)
     ? standIn({ ...handle, origin: { given, site: captureSite(FRAMES) } })
@@ -458,11 +472,7 @@ function callOutsideFunctions(part: Part, given: readonly unknown[], call: () =>
   if (isInFake)
     services.warn(`${part.name}(...)`, "a fake or a callback that a fake had stored made the call");
   else if (services?.strays.isStray && runningScope() !== undefined)
-    services.warn(
-      `${part.name}(...)`,
-      "the body triggered the listener or other code that made the call",
-      services.cautions,
-    );
+    services.caution(`${part.name}(...)`, "the body triggered the listener or other code that made the call");
   const isChainable = chainMethodsOf(result).length > 0;
   // A stand-in would read `then` later than `await` does, and Dexie's getter would lose the current transaction.
   if (tagOf(result) !== "Promise") return isChainable && !isInFake ? standIn(handle) : result;

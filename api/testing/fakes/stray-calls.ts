@@ -3,8 +3,9 @@
  * calls or triggers its listener, or settles a promise that it awaits. The async context and the stack tell these calls apart.
  */
 
-import { AsyncLocalStorage, createHook, executionAsyncResource } from "node:async_hooks";
+import { createHook, executionAsyncResource } from "node:async_hooks";
 import { isOfUser } from "../../../models/system/user-code/source-line.ts";
+import { OwnStorage } from "./async-context.ts";
 import { sourceOf } from "./identity/method-source.ts";
 import { type FrameTest, fileOf, framesOf, runningFrames } from "./running-code.ts";
 import { implementationOf, type Method } from "./shapes.ts";
@@ -24,7 +25,7 @@ const isUserFrame: FrameTest = (frame) => isOfUser(fileOf(frame));
 type Origin = "body" | "observed fake" | "other fake";
 
 export class StrayCalls {
-  private readonly origin = new AsyncLocalStorage<Origin>();
+  private readonly origin = new OwnStorage<Origin>();
   /** The promises and timers that a listener has created. Their code runs when that listener may have left the stack. */
   private readonly ofListeners = new WeakSet<object>();
   private readonly hook = createHook({ init: (_id, _type, _cause, resource) => this.noteResource(resource) });

@@ -8,6 +8,7 @@ import { createHook } from "node:async_hooks";
 import { runningActivation } from "../../../models/async/activation.ts";
 import { handles } from "../../../models/system/operations/show-value.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
+import { Replacements } from "./replacements.ts";
 import {
   isClass,
   isDisposer,
@@ -29,21 +30,41 @@ type Listener = (method: string, isAsynchronous: boolean) => void;
 /** Whether a function must keep its identity. */
 type Keeps = (method: Method, key: PropertyKey) => boolean;
 
+/** See `Escapes`. */
+interface Routes {
+  call(name: string, method: Method, given: unknown[], call: (inputs: unknown[]) => unknown): unknown;
+  noteShown(value: unknown, name: string): void;
+}
+
+export interface WatchedCall {
+  readonly result: unknown;
+  /** Whether the call has created a promise, a timer or a microtask. */
+  readonly startsWork: boolean;
+  /** The same, without the work of a function's callback that `inCallback` has run. */
+  readonly startsOwnWork: boolean;
+}
+
 /** Every error has these, and none of them is asynchronous. */
 const UNWATCHED: readonly PropertyKey[] = ["toString", "stack"];
 
 export class Watcher {
   private readonly listeners = new WeakMap<object, Listener>();
-  private readonly restorers = new Map<Method, () => void>();
+  private readonly wrappers = new Set<Method>();
+  readonly replacements: Replacements = new Replacements();
   /** Whether a synchronous method of a fake is running, whose calls are not those of a function. */
   isInFake = false;
+  /** The same, but false while that method invokes a callback through `inCallback`. */
+  isInMethod = false;
+  private isWorkOfCallback = false;
   private isIgnoring = false;
   private clientUses = 0;
   private readonly isCallback: (method: Method) => boolean;
   private readonly beforeCall: () => void;
+  private readonly routes: () => Routes | undefined;
 
   /** A callback that a fake has stored is not watched, because it must keep its identity. */
-  constructor(isCallback: (method: Method) => boolean, beforeCall: () => void) {
+  constructor(isCallback: (method: Method) => boolean, beforeCall: () => void, routes: Watcher["routes"]) {
+    this.routes = routes;
     this.isCallback = isCallback;
     this.beforeCall = beforeCall;
   }
@@ -80,7 +101,7 @@ export class Watcher {
     this.listeners.set(part, listener);
     for (const { holder, key, ...member } of methodsOf(part)) {
       const method: Method = member.value ?? member.get;
-      if (UNWATCHED.includes(key) || this.restorers.has(method) || isClass(method) || isKept(method, key))
+      if (UNWATCHED.includes(key) || this.wrappers.has(method) || isClass(method) || isKept(method, key))
         continue;
       const proxy = this.wrapped(method, String(key), holder);
       this.replace(
@@ -93,17 +114,13 @@ export class Watcher {
   }
 
   hasReplaced(method: Method): boolean {
-    return this.restorers.has(method);
+    return this.wrappers.has(method);
   }
 
   /** Replaces a method or a getter until the run ends. */
   replace(holder: object, key: PropertyKey, field: "value" | "get", wrapped: Method): void {
-    const member = Reflect.getOwnPropertyDescriptor(holder, key)!;
-    Reflect.defineProperty(holder, key, { [field]: wrapped });
-    this.restorers.set(wrapped, () => {
-      if (Reflect.getOwnPropertyDescriptor(holder, key)?.[field] === wrapped)
-        Reflect.defineProperty(holder, key, member);
-    });
+    this.wrappers.add(wrapped);
+    this.replacements.replace(holder, key, field, wrapped);
   }
 
   private wrapped(method: Method, name: string, holder: object): Method {
@@ -120,11 +137,14 @@ export class Watcher {
         return member;
       },
       apply: (target, self, given) => {
-        const call = (): unknown => Reflect.apply(target, self, given);
+        const call = (inputs: unknown[]): unknown => Reflect.apply(target, self, inputs);
         const listener = listenerOf(self);
-        if (listener === undefined) return call();
-        const { clientUses } = this;
-        const { result, startsWork } = this.call(call);
+        if (listener === undefined) return call(given);
+        const [{ clientUses }, routes] = [this, this.routes()];
+        const { result, startsWork } = this.call(() =>
+          routes ? routes.call(name, target, given, call) : call(given),
+        );
+        routes?.noteShown(result, `${name}()`);
         if (startsWork || isThenable(result)) listener(name, true);
         else if (
           this.clientUses > clientUses ||
@@ -142,24 +162,35 @@ export class Watcher {
     this.clientUses++;
   }
 
-  /** Makes a synchronous call, and also returns whether it created a promise, a timer or a microtask. */
-  call(code: () => unknown): { readonly result: unknown; readonly startsWork: boolean } {
+  /** Makes a synchronous call of a fake's method. */
+  call(code: () => unknown): WatchedCall {
     this.beforeCall();
-    const { isInFake } = this;
-    let startsWork = false;
+    const { isInFake, isInMethod, isWorkOfCallback } = this;
+    let [startsWork, startsOwnWork] = [false, false];
     const ignored = new Set<number>();
     const init = (id: number, _: string, cause: number): void => {
       if (this.isIgnoring || ignored.has(cause)) ignored.add(id);
-      else startsWork = true;
+      else [startsWork, startsOwnWork] = [true, startsOwnWork || !this.isWorkOfCallback];
     };
     const hook = createHook({ init }).enable();
-    this.isInFake = true;
+    Object.assign(this, { isInFake: true, isInMethod: true, isWorkOfCallback: false });
     try {
       const result = code();
-      return { result, startsWork };
+      return { result, startsWork, startsOwnWork };
     } finally {
-      this.isInFake = isInFake;
+      Object.assign(this, { isInFake, isInMethod, isWorkOfCallback });
       hook.disable();
+    }
+  }
+
+  /** Runs a function's callback. Its work is not the fake's if every object that it gets from the fake is watched. */
+  inCallback(isWatched: boolean, code: () => unknown): unknown {
+    const { isInMethod, isWorkOfCallback } = this;
+    Object.assign(this, { isInMethod: false, isWorkOfCallback: isWatched });
+    try {
+      return code();
+    } finally {
+      Object.assign(this, { isInMethod, isWorkOfCallback });
     }
   }
 
@@ -171,9 +202,5 @@ export class Watcher {
     } finally {
       this.isIgnoring = false;
     }
-  }
-
-  restore(): void {
-    for (const restore of [...this.restorers.values()].reverse()) restore();
   }
 }

@@ -269,3 +269,15 @@ test("`singleConnection` must be a boolean", () => {
     "singleConnection must be true or false",
   );
 });
+
+test("a failure suggests singleConnection only if a function's requests were reordered", async () => {
+  const messageOf = (program, faults) => search(UNORDERED.direct, program, { faults }, false).catch(String);
+  expect(await messageOf([{ size: 2, wait: "all" }], ["stall"])).toContain(
+    'db.query(...) reached the fake before an earlier db.query(...) of the same function, as it can with a pool or over HTTP. If the real client is one connection, as ioredis is, give external("db", ...) the option { singleConnection: true }.',
+  );
+  const db = external("db", createDb);
+  const f = () => Promise.all([db.query(1), db.query(2)]);
+  const failure = await checkEveryFault({ f }, (cluster) => cluster.call("f")).catch(String);
+  expect(failure).toContain("the call of f failed");
+  expect(failure).not.toContain("singleConnection");
+});

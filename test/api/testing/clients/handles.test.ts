@@ -2,6 +2,7 @@
 
 // biome-ignore-all lint/suspicious/noThenProperty: these clients have lazy queries.
 
+import { compileFunction } from "node:vm";
 import { checkEveryFault, external, runOnce } from "bokisim/testing";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { failureOf } from "../failures.ts";
@@ -249,4 +250,39 @@ describe("the explanation", () => {
     expect(await check(async () => db.run(db.raw("now()")))).toMatchObject({ isComplete: true });
     await expect(check(async () => db.run(db.raw("now()"), queries))).rejects.toThrow(/differ/);
   });
+});
+
+describe("a late request on a closed handle", () => {
+  function open() {
+    let buffer = [];
+    return {
+      async append(text) {
+        buffer.push(text);
+      },
+      async close() {
+        buffer = null;
+      },
+    };
+  }
+  const inLibrary = compileFunction(`return ${open}`, [], { filename: "/app/node_modules/files/index.js" })();
+
+  function search(openFile, use) {
+    const disk = external("disk", () => ({ open: async () => openFile() }));
+    const f = async () => await use(await disk.open());
+    const body = (cluster) => Promise.allSettled([cluster.call("f")]).then(() => cluster.settle());
+    return checkEveryFault({ f }, body, { faults: ["late"] });
+  }
+  const append = (file) => file.append("a").finally(() => file.close());
+
+  test("may get any error from a library", async () => {
+    expect(await search(inLibrary, append)).toMatchObject({ singleFaults: { tried: 3 } });
+  });
+
+  test("still shows a mistake of a hand-written fake", () =>
+    expect(search(open, append)).rejects.toThrow("Cannot read properties of null"));
+
+  test("does not excuse a function that uses a handle after closing it", () =>
+    expect(search(inLibrary, (file) => file.close().then(() => file.append("a")))).rejects.toThrow(
+      "Cannot read properties of null",
+    ));
 });

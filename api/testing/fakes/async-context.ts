@@ -1,0 +1,36 @@
+/**
+ * Separates bokisim's own async context from that of the test's code and its libraries. An ORM keeps its current transaction in an
+ * `AsyncLocalStorage`, so a callback needs the fake's values. bokisim must still see that callback as its caller's code.
+ */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { Scope } from "../../../models/async/scope.ts";
+
+/** Runs code with the values that every `AsyncLocalStorage` had at an earlier time. */
+export type InContext = <Value>(code: () => Value) => Value;
+
+const storages = new Set<AsyncLocalStorage<unknown>>();
+
+/** An `AsyncLocalStorage` that bokisim uses for one run. */
+export class OwnStorage<Value> extends AsyncLocalStorage<Value> {
+  constructor() {
+    super();
+    storages.add(this);
+  }
+
+  override disable(): void {
+    storages.delete(this);
+    super.disable();
+  }
+}
+
+/** Runs code in an earlier context, except that bokisim's own storages keep their current values. */
+export function withUserContext<Value>(inContext: InContext, scope: Scope, code: () => Value): Value {
+  const local = scope.local();
+  let run = (): Value => (scope.local() === local ? code() : scope.withLocal(local, code));
+  for (const storage of storages) {
+    const [value, inner] = [storage.getStore(), run];
+    run = () => (storage.getStore() === value ? inner() : storage.run(value, inner));
+  }
+  return inContext(run);
+}

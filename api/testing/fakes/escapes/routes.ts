@@ -1,0 +1,216 @@
+/**
+ * The routes on which a fake's own objects reach a function: synchronous callbacks, stored promises, synchronous iterators,
+ * symbols and errors. Stand-ins on these routes would change the operations of released tests, and therefore their replays.
+ */
+
+import { isProxy } from "../../../../sim/structures/plain-data.ts";
+import type { Sent } from "../filled-arguments.ts";
+import { callsParameter, handlingOf } from "../identity/method-source.ts";
+import { hasErrorParameter } from "../node-callbacks.ts";
+import {
+  isAsync,
+  isBuiltIn,
+  isClass,
+  isCollection,
+  isFunction,
+  isObject,
+  type Method,
+  membersOf,
+  recordedBy,
+  tagOf,
+} from "../shapes.ts";
+import { EscapedObjects, type Host, isContainer, type Side, unwrapped } from "./escaped-objects.ts";
+
+/** The levels of a result or of arguments that are searched. */
+const DEPTH = 5;
+
+type Call = (inputs: unknown[]) => unknown;
+
+interface Invocation {
+  readonly callback: Method;
+  readonly self: unknown;
+  readonly given: unknown[];
+  /** The end of the warnings about the objects in `self` and `given`. */
+  readonly reason: string;
+  readonly side?: Side;
+  /** Runs the callback with other arguments. */
+  readonly call?: Call;
+}
+
+/** Lists the elements or the fields of an object, without calling a getter. */
+const childrenOf = (value: object): unknown[] =>
+  isCollection(value)
+    ? [...value.values()]
+    : Object.keys(value).map((key) => Reflect.getOwnPropertyDescriptor(value, key)?.value);
+
+/** Lists a value and the objects in it, except for functions and proxies. */
+function objectsIn(value: unknown): Set<object> {
+  const found = new Set<object>();
+  let level = [value];
+  for (let depth = 0; depth < DEPTH; depth++)
+    level = level.flatMap((each) => {
+      if (!isObject(each) || isFunction(each) || isProxy(each) || found.has(each)) return [];
+      found.add(each);
+      return isCollection(each) || !isBuiltIn(each) ? childrenOf(each) : [];
+    });
+  return found;
+}
+
+/** Whether a synchronous method can get a wrapper for a callback, because no code will compare the two. */
+function mayWrap(name: string, method: Method, given: readonly unknown[], callback: Method): boolean {
+  if (isClass(callback) || isProxy(callback) || Object.hasOwn(method, "isSinonProxy")) return false;
+  const { calls, keeps } = handlingOf(method, given, callback);
+  if ((calls && !keeps) || /\bforEach$/.test(name)) return true;
+  // These may also register or look up a handler, but such a handler has a name.
+  const isCommon = /\b(each|map|flatMap|filter|find|some|every|reduce)$/.test(name);
+  return callback.name === "" && (isCommon || (callback.length > 1 && hasErrorParameter(callback)));
+}
+
+/** Whether an argument of a callback may be a client that only a proxy can watch. */
+const needsProxy = (value: unknown, callback: Method): value is object =>
+  isObject(value) &&
+  (isProxy(value) ||
+    (isFunction(value) && (isAsync(value) || Object.keys(value).length > 0 || callsParameter(callback))));
+
+export class Escapes {
+  readonly objects: EscapedObjects;
+  /** For each warning about a synchronous method's work, whether that method has ever started work outside its callbacks. */
+  private readonly hasOwnWork = new Map<string, boolean>();
+  private readonly host: Host;
+
+  constructor(host: Host) {
+    this.host = host;
+    this.objects = new EscapedObjects(host, (name, method, self, given, reason) =>
+      this.call(name, method, given, (inputs) => Reflect.apply(method, self, inputs), reason),
+    );
+  }
+
+  /** Returns the warnings that are false, because a callback's work has consisted only of operations and of its function's own code. */
+  get unfoundedWarnings(): string[] {
+    return this.objects.hasWarned
+      ? []
+      : [...this.hasOwnWork].flatMap(([warning, isOwn]) => (isOwn ? [] : warning));
+  }
+
+  noteWork(warning: string, isOwn: boolean): void {
+    this.hasOwnWork.set(warning, isOwn || this.hasOwnWork.get(warning) === true);
+  }
+
+  /** Watches the contents of the promises and iterators in a value that a function gets. */
+  noteShown(value: unknown, name: string): void {
+    for (const each of objectsIn(value)) {
+      const isPromise = tagOf(each) === "Promise";
+      if (!isPromise && !isContainer(each)) continue;
+      const reason = isPromise
+        ? `its object comes from a stored promise (${name}); return that object from an async method`
+        : `its object comes from the ${tagOf(each)} of ${name}; return that object in an array`;
+      this.objects.watch(each, reason);
+    }
+  }
+
+  /** Returns the value that a function gets for a member whose key is a symbol. */
+  memberOf(name: string, key: symbol, member: unknown): unknown {
+    if (!isFunction(member))
+      this.objects.watch(member, `its object is stored in ${name} under a symbol; use a string as the key`);
+    if (key !== Symbol.iterator || !isFunction(member)) return member;
+    this.objects.steps++;
+    return new Proxy(member, {
+      apply: (_, self, given) => {
+        const iterator = this.objects.on("fake", () => Reflect.apply(member, self, given));
+        this.objects.watch(
+          iterator,
+          `its object comes from iterating over ${name}; return that object in an array`,
+        );
+        return iterator;
+      },
+    });
+  }
+
+  /** Makes a function's synchronous call. `escapedBy` is the reason of the method's object, if that has itself escaped. */
+  call(name: string, method: Method, given: unknown[], call: Call, escapedBy?: string): unknown {
+    const { objects } = this;
+    const reason =
+      escapedBy ??
+      `the synchronous method ${name}(...) gave its object to a callback; take that object from an array or a result`;
+    for (const each of objectsIn(given)) objects.noteOwn(each);
+    const inputs = given.map((callback) => {
+      if (!isFunction(callback) || !mayWrap(name, method, given, callback)) return callback;
+      objects.steps++;
+      return new Proxy(callback, {
+        apply: (_, self, given) => this.invoke({ callback, self, given, reason }),
+      });
+    });
+    try {
+      return objects.on("fake", () => call(inputs));
+    } catch (error) {
+      for (const each of isObject(error) ? childrenOf(error) : [])
+        objects.watch(each, escapedBy ?? `it goes through an error of ${name}(...)`);
+      throw error;
+    } finally {
+      for (const each of objectsIn(given))
+        objects.watch(
+          each,
+          escapedBy ?? `${name}(...) stored its object in an argument; return that object instead`,
+        );
+      // A mock's matchers must see the function's own callbacks.
+      const recorded = recordedBy(method) ?? [];
+      for (const [i, each] of inputs.entries())
+        if (each !== given[i] && recorded[i] === each) recorded[i] = given[i];
+    }
+  }
+
+  /** Invokes an operation's callback inside the fake, with the fake's own objects as its arguments. */
+  invokeInFake(name: string, invocation: Omit<Invocation, "reason">): unknown {
+    const reason = `${name}(...) gave its object to a callback that returns no promise; make that callback async, and await the call in it`;
+    return this.invoke({ ...invocation, reason });
+  }
+
+  /** An async callback gets stand-ins as its arguments, but not as `this`. */
+  noteReceiver(name: string, self: unknown): void {
+    this.objects.watch(
+      self,
+      `${name}(...) gave its object to a callback as this; pass that object as an argument`,
+    );
+  }
+
+  /** Notes the arguments of an operation. Unlike a callback, an async method of an argument's class runs inside the fake. */
+  noteSent(name: string, inputs: readonly unknown[], { copies, others }: Sent): void {
+    const { objects, host } = this;
+    const shared = [...others].flatMap(([own, sent]) => (own === sent ? [own] : []));
+    for (const each of [...copies.values(), ...shared]) if (isObject(each)) objects.noteOwn(each);
+    const reason = `${name}(...) gave its object to a method of an argument; pass an async function instead`;
+    const apply = (callback: Method, self: unknown, given: unknown[]): unknown =>
+      objects.isOwn(self) && host.isInOperation()
+        ? this.invoke({ callback, self, given, reason, side: "argument" })
+        : Reflect.apply(callback, self, given);
+    for (const input of inputs.filter(
+      (each) => objects.isOwn(each) && !isProxy(each as object) && !isBuiltIn(each),
+    ))
+      for (const { holder, key, value } of membersOf(input as object)) {
+        if (holder === input || !isAsync(value) || isProxy(value)) continue;
+        objects.steps++;
+        host.watcher.replacements.replace(holder, key, "value", new Proxy(value, { apply }));
+      }
+  }
+
+  private invoke({ callback, self, given, reason, side = "function", call }: Invocation): unknown {
+    const { objects, host } = this;
+    const run: Call = call ?? ((inputs) => Reflect.apply(callback, self, inputs));
+    if (host.isOver) return run(given);
+    objects.watch(self, reason);
+    const inputs = given.map((each) => {
+      if (needsProxy(each, callback))
+        return objects.observed(each, (!isProxy(each) && (each as Method).name) || "an argument", reason);
+      objects.watch(each, reason);
+      return each;
+    });
+    const asCallback = (code: () => unknown): unknown =>
+      host.watcher.inCallback(objects.isComplete, () => objects.on(side, code));
+    const result = asCallback(() => run(inputs));
+    // The code of a generator runs only when the fake advances it.
+    if (isObject(result) && !isProxy(result) && /^(Async)?Generator$/.test(tagOf(result)))
+      for (const key of ["next", "throw", "return"])
+        host.watcher.replacements.override(result, key, asCallback);
+    return unwrapped(result);
+  }
+}

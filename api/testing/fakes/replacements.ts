@@ -1,0 +1,31 @@
+/** The methods and getters that bokisim has replaced on a fake's objects for one run. */
+
+import { isFunction, type Method } from "./shapes.ts";
+
+export class Replacements {
+  private readonly restorers: (() => void)[] = [];
+
+  /** Returns false if the member cannot be changed. */
+  replace(holder: object, key: PropertyKey, field: "value" | "get", wrapped: Method): boolean {
+    const member = Reflect.getOwnPropertyDescriptor(holder, key)!;
+    this.restorers.push(() => {
+      if (Reflect.getOwnPropertyDescriptor(holder, key)?.[field] === wrapped)
+        Reflect.defineProperty(holder, key, member);
+    });
+    return Reflect.defineProperty(holder, key, { [field]: wrapped });
+  }
+
+  /** Wraps an inherited method on one built-in object, because its class must not change. */
+  override(object: object, key: string, around: (call: () => unknown) => unknown): void {
+    const method: unknown = Reflect.get(object, key);
+    if (!isFunction(method) || Object.hasOwn(object, key)) return;
+    const value = (...given: unknown[]): unknown => around(() => Reflect.apply(method, object, given));
+    Reflect.defineProperty(object, key, { value, configurable: true, writable: true });
+    this.restorers.push(() => Reflect.deleteProperty(object, key));
+  }
+
+  /** The latest replacement is undone first, because it may have wrapped an earlier one. */
+  restore(): void {
+    for (const restore of this.restorers.splice(0).reverse()) restore();
+  }
+}

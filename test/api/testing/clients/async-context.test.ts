@@ -1,0 +1,128 @@
+/** A callback has the values of `AsyncLocalStorage` that it has in plain Node.js, from its caller and from the fake. */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import { checkEveryFault, external, runOnce, workflow } from "bokisim/testing";
+import fc from "fast-check";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { wait } from "./event-ways.ts";
+
+beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
+afterEach(() => void vi.restoreAllMocks());
+
+const [ofFake, ofCaller] = [new AsyncLocalStorage(), new AsyncLocalStorage()];
+const resultOf = (f) => runOnce({ f }, (cluster) => cluster.call("f"));
+
+const createOrm = () => ({
+  async atomic(name, delay, body) {
+    if (delay > 0) await wait(delay);
+    return ofFake.run(name, body);
+  },
+  query: async () => ofFake.getStore(),
+  current: () => ofFake.getStore(),
+  get transaction() {
+    return ofFake.getStore();
+  },
+});
+
+const READS = {
+  operation: (orm) => orm.query(),
+  method: (orm) => orm.current(),
+  getter: (orm) => orm.transaction,
+  storage: () => ofFake.getStore(),
+  caller: () => ofCaller.getStore(),
+};
+
+const { steps: programs } = fc.letrec((tie) => ({
+  steps: fc.array(
+    fc.oneof(
+      { maxDepth: 3 },
+      fc.record({ read: fc.constantFrom(...Object.keys(READS)) }),
+      fc.record({
+        enter: fc.constantFrom("transaction", "plain transaction", "caller"),
+        name: fc.nat(9),
+        delay: fc.nat(2),
+        steps: tie("steps"),
+      }),
+    ),
+    { minLength: 1, maxLength: 3 },
+  ),
+}));
+
+async function perform(orm, steps) {
+  const seen = [];
+  for (const { read, enter, name, delay, steps: inner } of steps) {
+    const plain = () => perform(orm, inner);
+    if (read) seen.push((await READS[read](orm)) ?? null);
+    else if (enter === "caller") seen.push(await ofCaller.run(name, plain));
+    else
+      seen.push(await orm.atomic(name, delay, enter === "transaction" ? async () => await plain() : plain));
+  }
+  return seen;
+}
+
+test("nested and concurrent transactions read the same values as in plain Node.js", { timeout: 0 }, () =>
+  fc.assert(
+    fc.asyncProperty(fc.array(programs, { minLength: 1, maxLength: 2 }), async (branches) => {
+      const orm = external("orm", createOrm);
+      const run = (client) => Promise.all(branches.map((steps) => perform(client, steps)));
+      expect(await resultOf(() => run(orm))).toEqual(await run(createOrm()));
+    }),
+    { seed: 1, numRuns: Number(process.env.CONTEXT_RUNS ?? 40) },
+  ),
+);
+
+test("a callback keeps its caller's values if a queue invokes it for another call", async () => {
+  const lock = external("lock", () => {
+    const waiting = [];
+    return {
+      async atomic(body) {
+        const result = new Promise((resolve) => waiting.push(async () => resolve(await body())));
+        if (waiting.length === 2) for (const each of waiting) await each();
+        return result;
+      },
+    };
+  });
+  const read = () => ofCaller.getStore();
+  const f = () =>
+    Promise.all(["ann", "bob"].map((name) => ofCaller.run(name, () => lock.atomic(async () => read()))));
+  expect(await resultOf(f)).toEqual(["ann", "bob"]);
+});
+
+test("a method without an async callback does not see its caller's values", async () => {
+  const server = external("server", () => ({ tenant: async (map) => map(ofCaller.getStore() ?? "none") }));
+  expect(await resultOf(() => ofCaller.run("ann", () => server.tenant((name) => name)))).toBe("none");
+});
+
+test("a callback in a workflow's step still belongs to that step", async () => {
+  const orm = external("orm", createOrm);
+  const f = workflow((flow) =>
+    flow.step(() => orm.atomic("tx", 0, async () => await flow.step(async () => 1))),
+  );
+  await expect(resultOf(f)).rejects.toThrow(/step/);
+});
+
+test("a crash rolls back the writes of synchronous methods in a transaction", async () => {
+  const orm = external("orm", () => ({
+    rows: [],
+    async atomic(body) {
+      const added = [];
+      await ofFake.run(added, body);
+      this.rows.push(...added);
+    },
+    persist(row) {
+      (ofFake.getStore() ?? this.rows).push(row);
+    },
+    async flush() {},
+  }));
+  const f = () =>
+    orm.atomic(async () => {
+      orm.persist(1);
+      await orm.flush();
+      orm.persist(2);
+    });
+  await checkEveryFault({ f }, async (cluster) => {
+    await cluster.call("f").catch(() => {});
+    await cluster.settle();
+    expect([[], [1, 2]]).toContainEqual([...orm.rows]);
+  });
+});
