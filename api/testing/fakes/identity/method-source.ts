@@ -40,9 +40,9 @@ export const mayKeepInVariable = (code: Method): boolean =>
 
 const FIELD_READ = /(?<![\w$.])[\w$]+(\??\.[\w$]+)+(?![\w$.([`<]|\?\.)/g;
 
-function piecesOf(method: Method): { readonly parameters: string; readonly body: string } {
+export function piecesOf(method: Method): { readonly parameters: string; readonly body: string } {
   const [, parameters = "", body = ""] =
-    /^(?:[^(]*\(|async )?([^)]*?)(?:\)|=>)(.*)/s.exec(sourceOf(implementationOf(method))) ?? [];
+    /^(?:[^(=]*\(|async )?([^)]*?)(?:\)|=>)(.*)/s.exec(sourceOf(implementationOf(method))) ?? [];
   return { parameters, body };
 }
 
