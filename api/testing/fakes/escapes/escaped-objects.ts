@@ -82,6 +82,7 @@ export class EscapedObjects {
   private readonly reasons = new WeakMap<object, string>();
   /** The escaped objects and their prototypes. */
   private readonly holders = new WeakSet<object>();
+  private readonly proxies = new WeakMap<object, object>();
   private readonly side = new OwnStorage<Side>();
   private readonly promises = new AwaitedValues(() => this.isInFunction);
   private readonly host: Host;
@@ -141,7 +142,9 @@ export class EscapedObjects {
   /** Returns a proxy for a function or a proxy that a callback gets, because neither can be watched in place. */
   observed(value: object, name: string, reason: string): unknown {
     if (this.isKept(value)) return value;
+    if (this.proxies.has(value)) return this.proxies.get(value);
     const proxy = new Proxy(value, {
+      set: (_, key, member) => Reflect.set(value, key, unwrapped(member)),
       apply: (_, self, given) => this.call(name, value as Method, unwrapped(self), given, reason),
       get: (_, key) => {
         const member: unknown = Reflect.get(value, key);
@@ -154,6 +157,7 @@ export class EscapedObjects {
     });
     this.steps++;
     originals.set(proxy, value);
+    this.proxies.set(value, proxy);
     return proxy;
   }
 

@@ -5,7 +5,8 @@
 
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
 import type { Sent } from "../filled-arguments.ts";
-import { callsParameter, handlingOf } from "../identity/method-source.ts";
+import { callsParameter, handlingOf, namesIn, piecesOf } from "../identity/method-source.ts";
+import { withoutCompared } from "../identity/references.ts";
 import { hasErrorParameter } from "../node-callbacks.ts";
 import {
   isAsync,
@@ -72,10 +73,23 @@ const needsProxy = (value: unknown, callback: Method): value is object =>
   (isProxy(value) ||
     (isFunction(value) && (isAsync(value) || Object.keys(value).length > 0 || callsParameter(callback))));
 
+/** Returns a test of whether a callback may call something on its argument at an index. It may instead ignore or compare that. */
+function usesOf(callback: Method): (index: number) => boolean {
+  const { parameters, body } = piecesOf(callback);
+  const isOpaque = /=|\.\.\./.test(parameters) || /\barguments\b|\[native code\]/.test(body);
+  if (isOpaque || isProxy(callback) || Object.keys(callback).length > 0) return () => true;
+  const used = namesIn(withoutCompared(body));
+  // A comma inside a pattern does not end its parameter.
+  const list = parameters.match(/(?:[{[].*[}\]]|[^,])+/gs) ?? [];
+  const isExact = list.length === callback.length;
+  return (index) => !isExact || [...namesIn(list[index] ?? "")].some((name) => used.has(name));
+}
+
 export class Escapes {
   readonly objects: EscapedObjects;
   /** For each warning about a synchronous method's work, whether that method has ever started work outside its callbacks. */
   private readonly hasOwnWork = new Map<string, boolean>();
+  private readonly uses = new WeakMap<Method, (index: number) => boolean>();
   private readonly host: Host;
 
   constructor(host: Host) {
@@ -198,7 +212,9 @@ export class Escapes {
     const run: Call = call ?? ((inputs) => Reflect.apply(callback, self, inputs));
     if (host.isOver) return run(given);
     objects.watch(self, reason);
-    const inputs = given.map((each) => {
+    if (!this.uses.has(callback)) this.uses.set(callback, usesOf(callback));
+    const inputs = given.map((each, index) => {
+      if (!this.uses.get(callback)!(index)) return each;
       if (needsProxy(each, callback))
         return objects.observed(each, (!isProxy(each) && (each as Method).name) || "an argument", reason);
       objects.watch(each, reason);

@@ -27,6 +27,12 @@ const COMPARED = new RegExp(
   "g",
 );
 
+/** A path next to an equality operator. A lookup is left out, because `orders.get(tx, id)` may use its argument in any way. */
+const EQUATED = new RegExp(String.raw`(?<=[=!]==?\s*)${PATH}|${PATH}(?=\s*[=!]=)`, "g");
+
+/** Removes the operands of the comparisons in some source text. */
+export const withoutCompared = (source: string): string => source.replace(EQUATED, "");
+
 /** The part of a function's source that precedes its parameters. */
 const HEADER = /^[\w$ *]*(?=\()/;
 const PLAIN_CALL =

@@ -4,6 +4,7 @@ import { EventEmitter } from "node:events";
 import { compileFunction } from "node:vm";
 import { checkEveryFault, external, runOnce } from "bokisim/testing";
 import fc from "fast-check";
+import { produce } from "immer";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { wait } from "./event-ways.ts";
 
@@ -379,4 +380,71 @@ test("runOnce and a replay do not watch", async () => {
   await runOnce({ f }, body);
   await checkEveryFault({ f }, body, { replay: "seed 1, v3" });
   expect(body).toHaveBeenCalledTimes(2);
+});
+
+const handler = async () => {};
+
+/** Each has the members of a fake, and a correct function that calls nothing asynchronous on the fake's own objects. */
+const LOOKUPS = {
+  "a list of async functions": [
+    { forEach: (callback) => [handler].forEach(callback) },
+    (api, found) => api.forEach((each) => void found.push(typeof each === "function")),
+  ],
+  "a compared function": [
+    { forEach: (callback) => new Set([handler]).forEach(callback) },
+    (api, found) => api.forEach((each) => void found.push(each === handler)),
+  ],
+  "a compared member": [
+    { forEach: (callback) => [{ handler }].forEach(callback) },
+    (api, found) => api.forEach((entry) => void found.push(handler === entry.handler)),
+  ],
+  "a compared member that is taken out of its object": [
+    { forEach: (callback) => [{ run: handler }].forEach(callback) },
+    (api, found) => api.forEach(({ run }) => void found.push(!(run !== handler))),
+  ],
+  "a draft": [
+    { update: async (recipe) => void produce({ items: [{ id: 1 }] }, recipe) },
+    (api, found) => api.update(({ items }) => void found.push(new Set([items[0]]).has(items[0]))),
+  ],
+  "a draft whose part is moved": [
+    {
+      async update(recipe) {
+        const item = { id: 1 };
+        return produce({ item }, recipe).moved === item;
+      },
+    },
+    async (api, found) => found.push(await api.update((draft) => void (draft.moved = draft.item))),
+  ],
+};
+
+test.each(Object.entries(LOOKUPS))(
+  "%s causes no warning and no further run",
+  async (_, [members, lookUp]) => {
+    const api = external("api", () => ({ async ping() {}, ...members }));
+    async function f() {
+      const found = [];
+      await api.ping();
+      await lookUp(api, found);
+      return found;
+    }
+    const body = vi.fn(async (cluster) => expect(await cluster.call("f")).toEqual([true]));
+    expect(body).toHaveBeenCalledTimes((await checkEveryFault({ f }, body, { faults: [], runs: 3 })).runs);
+    expect(warnings()).toEqual([]);
+  },
+);
+
+test.each([
+  ["compares another field", (row) => void (row.id === 1 && row.remove())],
+  ["passes the object to a helper named get", (row) => void { get: (each) => each.remove() }.get(row)],
+  ["compares a result", (row) => void (handler === row.remove())],
+  ["has two patterns", ({ id }, _i, [first]) => void (id && first.remove())],
+  ["tests the type of the method", (row) => void (typeof row.remove === "function" && row.remove())],
+  ["has a rest parameter", (...given) => void given[2][0].remove()],
+  ["has a default value", (_row, _i = 0, rows = []) => void rows[0].remove()],
+  ["is bound", ((_row, _i, rows) => void rows[0].remove()).bind(null)],
+])("a call gets its warning if the callback %s", async (_, callback) => {
+  const db = withRows();
+  const f = () => db.remove().then(() => db.forEach(callback));
+  await checkEveryFault({ f }, tolerant, { faults: [], runs: 2 });
+  expect(subjects()).toContain("A call of remove(...)");
 });
