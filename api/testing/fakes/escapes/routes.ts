@@ -211,10 +211,12 @@ export class Escapes {
     const { objects, host } = this;
     const run: Call = call ?? ((inputs) => Reflect.apply(callback, self, inputs));
     if (host.isOver) return run(given);
+    objects.steps++;
     objects.watch(self, reason);
     if (!this.uses.has(callback)) this.uses.set(callback, usesOf(callback));
     const inputs = given.map((each, index) => {
-      if (!this.uses.get(callback)!(index)) return each;
+      // A draft must be equal to the same draft from another callback.
+      if (!isObject(each) || (!isProxy(each) && !this.uses.get(callback)!(index))) return each;
       if (needsProxy(each, callback))
         return objects.observed(each, (!isProxy(each) && (each as Method).name) || "an argument", reason);
       objects.watch(each, reason);

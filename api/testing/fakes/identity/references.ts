@@ -27,8 +27,11 @@ const COMPARED = new RegExp(
   "g",
 );
 
-/** A path next to an equality operator. A lookup is left out, because `orders.get(tx, id)` may use its argument in any way. */
-const EQUATED = new RegExp(String.raw`(?<=[=!]==?\s*)${PATH}|${PATH}(?=\s*[=!]=)`, "g");
+/** A path that is certainly only compared. Other lookups are left out, because `orders.get(tx, id)` may use its argument in any way. */
+const EQUATED = new RegExp(
+  String.raw`(?<=[=!]==?\s*|\.(?:includes|indexOf)\()${PATH}|${PATH}(?=\s*[=!]=)`,
+  "g",
+);
 
 /** Removes the operands of the comparisons in some source text. */
 export const withoutCompared = (source: string): string => source.replace(EQUATED, "");

@@ -402,6 +402,18 @@ const LOOKUPS = {
     { forEach: (callback) => [{ run: handler }].forEach(callback) },
     (api, found) => api.forEach(({ run }) => void found.push(!(run !== handler))),
   ],
+  "a function that is looked up": [
+    { forEach: (callback) => [handler].forEach(callback) },
+    (api, found) => api.forEach((each) => void found.push([handler].includes(each))),
+  ],
+  "a draft that two callbacks get": [
+    { update: async (recipe) => void produce({ items: [{ id: 1 }] }, recipe) },
+    (api, found) =>
+      api.update(({ items }) => {
+        const first = items.find((each) => each.id > 0);
+        found.push(items.some((each) => each === first));
+      }),
+  ],
   "a draft": [
     { update: async (recipe) => void produce({ items: [{ id: 1 }] }, recipe) },
     (api, found) => api.update(({ items }) => void found.push(new Set([items[0]]).has(items[0]))),
