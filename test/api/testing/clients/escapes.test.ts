@@ -106,6 +106,15 @@ const ROUTES = {
         await use(this);
       }),
   ],
+  "this of a synchronous callback": [
+    (held) => ({ run: async (callback) => void callback.call(held) }),
+    (api, use) =>
+      collect((started) =>
+        api.run(function () {
+          started.push(use(this));
+        }),
+      ),
+  ],
   "async callback": [
     (held) => ({ run: async (callback) => await callback(held) }),
     (api, use) => api.run(async (held) => await use(held)),
@@ -352,6 +361,7 @@ test.each(["without faults", "after a timeout"])(
 
 test.each([
   ["in one run", (run) => run === 2],
+  ["in irregular runs", (run) => [2, 4, 5].includes(run)],
   ["in every other run", (run) => run % 2 === 0],
 ])("module state that shows %s is not blamed on watching", async (_, isDifferent) => {
   const api = external("api", () => ({ async ping() {}, ready: Promise.resolve({ label() {} }) }));
@@ -421,8 +431,9 @@ const LOOKUPS = {
   "a draft whose part is moved": [
     {
       async update(recipe) {
-        const item = { id: 1 };
-        return produce({ item }, recipe).moved === item;
+        const state = { item: new Proxy({ id: 1 }, {}) };
+        recipe(new Proxy(state, {}));
+        return state.moved === state.item;
       },
     },
     async (api, found) => found.push(await api.update((draft) => void (draft.moved = draft.item))),
@@ -453,10 +464,34 @@ test.each([
   ["tests the type of the method", (row) => void (typeof row.remove === "function" && row.remove())],
   ["has a rest parameter", (...given) => void given[2][0].remove()],
   ["has a default value", (_row, _i = 0, rows = []) => void rows[0].remove()],
+  ["reads its arguments object", compileFunction("return function () { arguments[0].remove(); }")()],
   ["is bound", ((_row, _i, rows) => void rows[0].remove()).bind(null)],
 ])("a call gets its warning if the callback %s", async (_, callback) => {
-  const db = withRows();
+  const row = () => ({ id: 1, async remove() {} });
+  const db = external("db", () => ({ ...row(), forEach: (visit) => void visit(row(), 0, [row()]) }));
   const f = () => db.remove().then(() => db.forEach(callback));
   await checkEveryFault({ f }, tolerant, { faults: [], runs: 2 });
   expect(subjects()).toContain("A call of remove(...)");
+});
+
+test("a mock has recorded the function's own callback", async () => {
+  const forEach = vi.fn((callback) => [{ label() {} }].forEach(callback));
+  const api = external("api", () => ({ async ping() {}, ready: Promise.resolve({ forEach }) }));
+  const visit = (row) => void row.label();
+  const f = () => api.ping().then(async () => (await api.ready).forEach(visit));
+  await checkEveryFault({ f }, tolerant, { faults: [], runs: 2 });
+  expect(forEach.mock.calls.map(([callback]) => callback === visit)).toEqual([true, true]);
+});
+
+test("a search stops watching after many objects", async () => {
+  const { label } = Account.prototype;
+  const rows = Array.from({ length: 8_000 }, () => new Account(() => {}));
+  const db = external("db", () => ({ count: async (matches) => rows.filter(matches).length }));
+  const wasWatched = [];
+  async function f() {
+    await db.count((row) => row.label() !== "");
+    wasWatched.push(Account.prototype.label !== label);
+  }
+  await checkEveryFault({ f }, tolerant, { faults: [], runs: 4 });
+  expect(wasWatched).toEqual([false, true, false, false]);
 });
