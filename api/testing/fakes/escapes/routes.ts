@@ -76,7 +76,7 @@ const needsProxy = (value: unknown, callback: Method): value is object =>
 /** Returns a test of whether a callback may call something on its argument at an index. It may instead ignore or compare that. */
 function usesOf(callback: Method): (index: number) => boolean {
   const { parameters, body } = piecesOf(callback);
-  const isOpaque = /\barguments\b|\[native code\]/.test(body);
+  const isOpaque = /[^\w$\s,:.{}[\]]/.test(parameters) || /\barguments\b|\[native code\]/.test(body);
   if (isOpaque || isProxy(callback) || Object.keys(callback).length > 0) return () => true;
   const used = namesIn(withoutCompared(body));
   // A comma inside a pattern does not end its parameter.

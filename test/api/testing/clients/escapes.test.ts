@@ -465,6 +465,8 @@ test.each([
   ["has a rest parameter", (...given) => void given[2][0].remove()],
   ["has a default value", (_row, _i = 0, rows = []) => void rows[0].remove()],
   ["reads its arguments object", compileFunction("return function () { arguments[0].remove(); }")()],
+  ["has a name that is not ASCII", compileFunction("return (é) => void é.remove()")()],
+  ["has a comment", compileFunction("return (/* a row (one) */ row) => void row.remove()")()],
   ["is bound", ((_row, _i, rows) => void rows[0].remove()).bind(null)],
 ])("a call gets its warning if the callback %s", async (_, callback) => {
   const row = () => ({ id: 1, async remove() {} });
