@@ -14,7 +14,7 @@ import { runDoubts } from "./run-doubts.ts";
 import { parseSchedule, type Schedule } from "./schedule.ts";
 import { hasFailed, shrunk } from "./shrink.ts";
 import type { Cluster, Coverage, SearchOptions, TestFunctions, TestOptions } from "./types.ts";
-import { watching } from "./watched-runs.ts";
+import { watchedRun } from "./watched-run.ts";
 
 const SINGLE_RUNS_MAX = 2_000;
 /** By default, a small test uses the time that Vitest's timeout of 5 s leaves it, and every test gets some further runs. */
@@ -77,12 +77,16 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
   const doubt = (text: string): void => reportDoubt(text, options);
   const run = (schedule: Schedule): Promise<Run> =>
     runBody(deployment, body, schedule, 3 * baseline.work + SPARE_WORK);
-  const watchedRun = watching(run, deployment);
   // The first two runs have no fault.
   let { runs: runsMax = 2 + SINGLE_RUNS_MAX } = options;
   const second =
     options.replay === undefined && runsMax > 1
-      ? await watchedRun(baseline.schedule, (each) => repeatDifferenceOf(baseline, each) !== undefined)
+      ? await watchedRun(
+          run,
+          deployment,
+          baseline.schedule,
+          (each) => repeatDifferenceOf(baseline, each) !== undefined,
+        )
       : undefined;
   const doubtOnce = runDoubts(deployment);
   doubtOnce({
@@ -107,7 +111,7 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
   const hasSeveralCalls = new Set(operations.map(({ method, call }) => `${method} ${call}`)).size > 1;
   async function attempt(schedule: Schedule): Promise<Run> {
     counts.runs++;
-    const result = await judgedByWaiting(await watchedRun(schedule, hasFailed), run);
+    const result = await judgedByWaiting(await run(schedule), run);
     doubtOnce(result);
     if (!hasFailed(result)) return result;
     const smallest = await shrunk(result, run, hasSeveralCalls);

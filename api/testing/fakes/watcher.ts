@@ -40,7 +40,7 @@ export interface WatchedCall {
   readonly result: unknown;
   /** Whether the call has created a promise, a timer or a microtask. */
   readonly startsWork: boolean;
-  /** The same, without the work of a function's callback that `inCallback` has run. */
+  /** Whether the method itself has started such work. A callback that `inCallback` has run does not count. */
   readonly startsOwnWork: boolean;
 }
 
@@ -53,7 +53,7 @@ export class Watcher {
   readonly replacements: Replacements = new Replacements();
   /** Whether a synchronous method of a fake is running, whose calls are not those of a function. */
   isInFake = false;
-  /** The same, but false while that method invokes a callback through `inCallback`. */
+  /** Whether a fake's synchronous method is running, and has not passed control to a callback through `inCallback`. */
   isInMethod = false;
   private isWorkOfCallback = false;
   private isIgnoring = false;

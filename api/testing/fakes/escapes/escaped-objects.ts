@@ -31,7 +31,7 @@ import { AwaitedValues } from "./awaited-values.ts";
 /** The levels of fields that are watched at once. The result of a method or a getter is watched when a function obtains it. */
 const DEPTH = 4;
 
-/** Enough frames to get from a wrapper to its caller. */
+/** The number of stack frames that are read to find the caller of a wrapped method. */
 const FRAMES = 6;
 
 export interface Host {
@@ -127,7 +127,7 @@ export class EscapedObjects {
     this.steps++;
     if (isProxy(value) || isFunction(value) || value instanceof Stream) this.isComplete = false;
     if (isProxy(value)) return;
-    // A function that lies deeper is probably one of the fake's hooks.
+    // An async function deep inside an object is probably the fake's own hook, which no function of the test calls.
     if (depth >= DEPTH - 1 && isAsync(value))
       this.warn(`Any call of ${(value as Method).name || "an async function"}(...)`, reason);
     if (isCollection(value))

@@ -212,7 +212,6 @@ export class Escapes {
     const { objects, host } = this;
     const run: Call = call ?? ((inputs) => Reflect.apply(callback, self, inputs));
     if (host.isOver) return run(given);
-    objects.steps++;
     objects.watch(self, reason);
     if (!this.uses.has(callback)) this.uses.set(callback, usesOf(callback));
     const inputs = given.map((each, index) => {

@@ -288,14 +288,22 @@ test("a callable client that a callback gets is named once", async () => {
   expect(subjects()).toEqual(["A call of knex(...)"]);
 });
 
-test("a call that only follows a fault gets a warning, which is never an error", async () => {
+test("the warning is never an error", async () => {
   const api = external("api", () => ({ async pay() {}, ready: Promise.resolve({ async refund() {} }) }));
-  const f = () => api.pay().catch(async () => (await api.ready).refund());
+  const f = () => api.pay().finally(async () => (await api.ready).refund());
   await checkEveryFault({ f }, (cluster) => tolerant(cluster).then(() => cluster.settle()), {
     faults: "all",
     strict: true,
   });
   expect(subjects()).toEqual(["A call of refund(...)"]);
+});
+
+test("watching hides no failure that depends on a method's identity", async () => {
+  async function hook() {}
+  const api = external("api", () => ({ async ping() {}, ready: Promise.resolve({ hook }) }));
+  const f = () => api.ping().catch(async () => (await api.ready).hook === hook);
+  const body = async (cluster) => expect(await cluster.call("f"), "same hook").not.toBe(true);
+  await expect(checkEveryFault({ f }, body, { faults: ["timeout"] })).rejects.toThrow("same hook");
 });
 
 test("the calls of the body, of the fake and of a library's command get no warning", async () => {
@@ -343,21 +351,17 @@ test("watching adds no run, and leaves objects and classes as they were", async 
   expect(membersOf()).toEqual(before);
 });
 
-test.each(["without faults", "after a timeout"])(
-  "a test that compares a watched method %s passes",
-  async (when) => {
-    async function charge() {}
-    const api = external("api", () => ({ async ping() {}, ready: Promise.resolve({ charge }) }));
-    async function compare() {
-      const client = await api.ready;
-      await client.charge();
-      expect(client.charge).toBe(charge);
-    }
-    const f = () => (when === "without faults" ? api.ping().then(compare) : api.ping().catch(compare));
-    await checkEveryFault({ f }, tolerant, { faults: ["timeout"] });
-    expect(subjects()).toEqual(["A call of charge(...)"]);
-  },
-);
+test("a test that compares a watched method passes", async () => {
+  async function charge() {}
+  const api = external("api", () => ({ async ping() {}, ready: Promise.resolve({ charge }) }));
+  async function compare() {
+    const client = await api.ready;
+    await client.charge();
+    expect(client.charge).toBe(charge);
+  }
+  await checkEveryFault({ f: () => api.ping().then(compare) }, tolerant, { faults: ["timeout"] });
+  expect(subjects()).toEqual(["A call of charge(...)"]);
+});
 
 test.each([
   ["in one run", (run) => run === 2],
@@ -485,9 +489,9 @@ test("a mock has recorded the function's own callback", async () => {
   expect(forEach.mock.calls.map(([callback]) => callback === visit)).toEqual([true, true]);
 });
 
-test("a search stops watching after many objects", async () => {
+test("only the second run of a search watches", async () => {
   const { label } = Account.prototype;
-  const rows = Array.from({ length: 8_000 }, () => new Account(() => {}));
+  const rows = [new Account(() => {})];
   const db = external("db", () => ({ count: async (matches) => rows.filter(matches).length }));
   const wasWatched = [];
   async function f() {
