@@ -71,8 +71,8 @@ export interface Run extends RunWithWrappers {
   readonly overloads: readonly string[];
   /** See `stuckIn`. */
   readonly stuckCallbacks: readonly string[];
-  /** See `EscapedObjects.steps`. */
-  readonly watchingSteps: number;
+  /** See `Escapes.hasWatched`. */
+  readonly hasWatched: boolean;
   /** See `Escapes.unfoundedWarnings`. */
   readonly unfoundedWarnings: readonly string[];
 }
@@ -266,7 +266,7 @@ function attempt(
       reordering: services.order.reordering,
       overtaker: services.order.overtaker,
       toleratedError: isUndisturbed ? [...callErrors.values()].find(Boolean) : undefined,
-      watchingSteps: services.escapes?.objects.steps ?? 0,
+      hasWatched: services.escapes?.hasWatched ?? false,
       unfoundedWarnings: services.escapes?.unfoundedWarnings ?? [],
       stuckCallbacks: stuckIn(services.callsWithCallbacks),
       mayHaveNodeStyle: services.callsWithCallbacks.some(isIgnored),

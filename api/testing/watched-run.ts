@@ -24,7 +24,7 @@ export async function watchedRun(
     return run(schedule);
   }
   const watched = await runWatched();
-  if (watched.watchingSteps === 0 || !differs(watched)) return watched;
+  if (!watched.hasWatched || !differs(watched)) return watched;
   const first = await runPlain();
   if (differs(first)) return first;
   // A difference may also come and go because of a module's state, and must then be reported.

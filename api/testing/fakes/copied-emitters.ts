@@ -4,6 +4,7 @@
  * equal to its original.
  */
 
+import type { Destination } from "./identity/callbacks.ts";
 import { has, isFunction, isSlotOfSocket, type Method, partsIn, subscribingMethodsOf } from "./shapes.ts";
 import type { Watcher } from "./watcher.ts";
 
@@ -37,7 +38,7 @@ export class CopiedEmitters {
   /** The calls and assignments that have stored a listener only in a copy. */
   readonly lostSubscriptions: Set<string> = new Set();
   private readonly watcher: Watcher;
-  private readonly onListener: (listener: Method) => void;
+  private readonly onListener: (listener: Method, to: Destination) => unknown;
   private readonly names = new WeakMap<object, string>();
   private readonly links = new WeakMap<object, { readonly original: object; readonly standIn: object }>();
   /** For each original, the events and listeners that it has got from its copies. */
@@ -48,7 +49,7 @@ export class CopiedEmitters {
   /** Set during a forwarded subscription, because an emitter's `once` calls its `on`, which must not be forwarded too. */
   private isForwarding = false;
 
-  /** `onListener` gets each listener that moves from a copy's property, such as `onmessage`, to the fake's object. */
+  /** `onListener` gets each listener that moves from a copy's property, such as `onmessage`, to the fake's object, and returns the value to store there. */
   constructor(watcher: Watcher, onListener: CopiedEmitters["onListener"]) {
     this.watcher = watcher;
     this.onListener = onListener;
@@ -76,8 +77,8 @@ export class CopiedEmitters {
     const forward = (key: string): void => {
       if (!isSlotOfSocket(original, key)) return void this.lostSubscriptions.add(`Setting ${name}.${key}`);
       const listener: unknown = Reflect.get(copy, key);
-      Reflect.set(original, key, listener);
-      if (isFunction(listener)) this.onListener(listener);
+      const to = { name: `${name}.${key}`, roots: [original] };
+      Reflect.set(original, key, isFunction(listener) ? this.onListener(listener, to) : listener);
     };
     this.holders.push({ copy, forward, slots: slotsOf(copy) });
   }

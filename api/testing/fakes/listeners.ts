@@ -24,18 +24,15 @@ import {
   isClass,
   isFunction,
   isObject,
+  isOptions,
   type Method,
   methodsOf,
+  OBSERVER_METHODS,
+  OPTIONS_DEPTH,
 } from "./shapes.ts";
 
 /** A function is stuck if it gets no event for this time, which outlasts every long fault. */
 const PATIENCE_NANOS: Nanos = 3 * 3600 * SECOND;
-
-/** The methods through which an observer, or a listener that is an object, gets events. */
-const OBSERVER_METHODS: readonly PropertyKey[] = ["next", "error", "complete", "handleEvent"];
-
-/** Options such as `{ topics: [{ handlers: { message } }] }` hold a listener at this depth. */
-const DEPTH = 4;
 
 type Receive = (value: unknown) => unknown;
 
@@ -64,7 +61,7 @@ export function withRelays(
   function relayed(value: unknown, depth: number): unknown {
     if (!isObject(value) || isProxy(value)) return value;
     if (isFunction(value)) return (!isClass(value) && subscriber(value)?.relayOf(value, receive)) || value;
-    if (!Array.isArray(value) && Object.getPrototypeOf(value) !== Object.prototype)
+    if (!isOptions(value))
       return (
         (isObserver(value) && subscriber(...observerMethodsOf(value))?.observerOf(value, receive)) || value
       );
@@ -76,7 +73,7 @@ export function withRelays(
     if (changed.length === 0) return value;
     return Object.assign(Array.isArray(value) ? [...value] : { ...value }, Object.fromEntries(changed));
   }
-  return relayed(given, DEPTH);
+  return relayed(given, OPTIONS_DEPTH);
 }
 
 /** Whether an object has the methods of an observer, and is not an iterator, which has `next` too. */
@@ -144,7 +141,10 @@ class Subscriber {
   ): unknown {
     const { activation, services } = this;
     const [{ scope }, { remedies }] = [activation, services];
-    const call = (): unknown => Reflect.apply(listener, self, given);
+    const call = (): unknown =>
+      services.escapes
+        ? services.escapes.invokeStored("a fake", listener, self, given)
+        : Reflect.apply(listener, self, given);
     if (runningScope() === scope) return call();
     // The process of a function that has returned or thrown is still alive, and so is its listener.
     if (scope.isOver && (services.isOver || runningActivation() === undefined)) return call();

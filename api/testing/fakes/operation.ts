@@ -160,7 +160,9 @@ export class Operation implements Passer {
     const { services, callee, activation } = this;
     if (!activation.scope.admits(callee.name)) return new Promise(() => {});
     const [inContext, inCaller] = [services.callbackContext.getStore(), AsyncLocalStorage.snapshot()];
-    const { copy: inputs, ...sent } = this.sent(given, (callback) => this.passed(callback, given));
+    const { copy: inputs, ...sent } = this.sent(given, (callback) =>
+      this.passed(services.callbacks.unwatched(callback), given),
+    );
     const filled = new FilledArguments(callee, given, sent);
     this.filled = filled;
     services.escapes?.noteSent(callee.name, inputs, sent);

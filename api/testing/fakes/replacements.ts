@@ -1,6 +1,6 @@
 /** The methods and getters that bokisim has replaced on a fake's objects for one run. */
 
-import { isFunction, type Method } from "./shapes.ts";
+import { isFunction, type Method, shadows } from "./shapes.ts";
 
 export class Replacements {
   private readonly restorers: (() => void)[] = [];
@@ -17,9 +17,21 @@ export class Replacements {
 
   /** Wraps an inherited method on one built-in object, because its class must not change. */
   override(object: object, key: string, around: (call: () => unknown) => unknown): void {
+    this.shadow(
+      object,
+      key,
+      (method) =>
+        (...given) =>
+          around(() => Reflect.apply(method, object, given)),
+    );
+  }
+
+  /** Gives an object its own version of an inherited method. */
+  shadow(object: object, key: string, wrap: (method: Method) => Method): void {
     const method: unknown = Reflect.get(object, key);
     if (!isFunction(method) || Object.hasOwn(object, key)) return;
-    const value = (...given: unknown[]): unknown => around(() => Reflect.apply(method, object, given));
+    const value = wrap(method);
+    shadows.add(value);
     Reflect.defineProperty(object, key, { value, configurable: true, writable: true });
     this.restorers.push(() => Reflect.deleteProperty(object, key));
   }

@@ -122,9 +122,10 @@ export class Services {
     () => this.emitters.forwardSlots(),
     () => this.escapes,
   );
-  readonly emitters: CopiedEmitters = new CopiedEmitters(this.watcher, (listener) =>
-    this.strays.noteCallback(listener),
-  );
+  readonly emitters: CopiedEmitters = new CopiedEmitters(this.watcher, (listener, to) => {
+    this.strays.noteCallback(listener);
+    return this.escapes?.stored(listener, to) ?? listener;
+  });
   readonly members: Members = new Members();
   readonly strays: StrayCalls;
   readonly borrowed: BorrowedMethods;

@@ -86,6 +86,15 @@ export const subscribingMethodsOf = (value: object): string[] =>
       )
     : [];
 
+/** The methods through which an observer, or a listener that is an object, gets events. */
+export const OBSERVER_METHODS: readonly PropertyKey[] = ["next", "error", "complete", "handleEvent"];
+
+/** Options such as `{ topics: [{ handlers: { message } }] }` hold a listener at this depth. */
+export const OPTIONS_DEPTH = 4;
+
+export const isOptions = (value: object): boolean =>
+  Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype;
+
 /** Rules out most rows of a large result quickly. */
 const mayBeEmitter = (value: object): boolean =>
   Object.getPrototypeOf(value) !== Object.prototype ||
@@ -117,6 +126,9 @@ interface Member extends PropertyDescriptor {
   readonly key: string | symbol;
 }
 
+/** The versions of inherited methods that bokisim has added to objects. They must not make an emitter look like a client. */
+export const shadows: WeakSet<object> = new WeakSet();
+
 /** Lists the own and inherited members, without calling a getter. */
 export function membersOf(value: object): Member[] {
   const members: Member[] = [];
@@ -125,9 +137,10 @@ export function membersOf(value: object): Member[] {
     holder !== null && !Object.hasOwn(holder, "isPrototypeOf");
     holder = Object.getPrototypeOf(holder)
   )
-    for (const key of holder === EventEmitter.prototype ? [] : Reflect.ownKeys(holder))
-      if (key !== "constructor")
-        members.push({ ...Reflect.getOwnPropertyDescriptor(holder, key), holder, key });
+    for (const key of holder === EventEmitter.prototype ? [] : Reflect.ownKeys(holder)) {
+      const member = Reflect.getOwnPropertyDescriptor(holder, key);
+      if (key !== "constructor" && !shadows.has(member?.value)) members.push({ ...member, holder, key });
+    }
   return members;
 }
 

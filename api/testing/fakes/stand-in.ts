@@ -88,10 +88,11 @@ export function standIn(
     {
       apply: (_, __, given) => callStandIn(part, given),
       construct(_, given, subclass) {
+        // `callMethod` must not see the arguments, because released tests give a constructor its callbacks without relays.
         const create = (): unknown =>
           Reflect.construct(
             current() as Method,
-            given,
+            given.map((each) => asStored(each, `new ${part.name}(...)`, current())),
             subclass === proxy ? (current() as Method) : subclass,
           );
         return callMethod({ ...part, current: () => create }, []) as object;
@@ -110,7 +111,8 @@ export function standIn(
         if (fields?.has(key)) return Boolean(fields.set(key, value));
         if (currentServices() !== undefined) {
           beforeWriting(part, key, value);
-          return Reflect.set(current(), key, newMember(part, key, withListeners(part, value)));
+          const member = newMember(part, key, withListeners(part, value));
+          return Reflect.set(current(), key, asStored(member, `${part.name}.${String(key)}`, current()));
         }
         throw new TypeError(
           `each run gets a new fake, so set ${part.name}.${String(key)} in the test's body`,
@@ -195,8 +197,11 @@ function isForeign(owner: unknown, key: string | symbol): boolean {
 
 function memberOf(part: Part, key: string | symbol): unknown {
   const owner = part.current();
-  const current = (): unknown =>
-    currentServices()?.members.pinned(current) ?? unwrapped(Reflect.get(part.current() as object, key));
+  function current(): unknown {
+    const services = currentServices();
+    const member = services?.members.pinned(current) ?? unwrapped(Reflect.get(part.current() as object, key));
+    return services?.escapes ? services.callbacks.unwatched(member) : member;
+  }
   if (isForeign(owner, key)) {
     const escapes = runningActivation() && currentServices()?.escapes;
     return escapes && typeof key === "symbol" ? escapes.memberOf(part.name, key, current()) : current();
@@ -326,6 +331,12 @@ function withListeners(part: Part, given: unknown): unknown {
   );
 }
 
+/** Returns a value that a function gives to a constructor or a property. A run that watches for escapes wraps its callbacks. */
+function asStored(value: unknown, name: string, root: unknown): unknown {
+  const escapes = runningActivation() && currentServices()?.escapes;
+  return escapes ? escapes.stored(value, { name, roots: [root] }) : value;
+}
+
 /** Suspends its caller forever: each member and each call returns this object again, so `await` never continues. */
 const NEVER: object = new Proxy(() => {}, { get: () => NEVER, apply: () => NEVER });
 
@@ -441,7 +452,9 @@ function callMethod(part: Part, passed: unknown[]): unknown {
   if (!part.isIndirect && !hasOperations.has(service)) hasOperations.set(service, false);
   const { escapes } = services;
   const { result, startsWork, startsOwnWork } = callingSynchronously(part, passed, () =>
-    services.watcher.call(escapes ? () => escapes.call(name, current() as Method, given, direct) : direct),
+    services.watcher.call(
+      escapes ? () => escapes.call(name, current() as Method, owner(), given, direct) : direct,
+    ),
   );
   if (isThenable(result) && !staysDirect && (startsWork || chainMethodsOf(result).length === 0)) {
     learnt.set(entry, chainMethodsOf(result));

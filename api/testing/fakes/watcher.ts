@@ -32,7 +32,13 @@ type Keeps = (method: Method, key: PropertyKey) => boolean;
 
 /** See `Escapes`. */
 interface Routes {
-  call(name: string, method: Method, given: unknown[], call: (inputs: unknown[]) => unknown): unknown;
+  call(
+    name: string,
+    method: Method,
+    owner: unknown,
+    given: unknown[],
+    call: (inputs: unknown[]) => unknown,
+  ): unknown;
   noteShown(value: unknown, name: string): void;
 }
 
@@ -142,7 +148,7 @@ export class Watcher {
         if (listener === undefined) return call(given);
         const [{ clientUses }, routes] = [this, this.routes()];
         const { result, startsWork } = this.call(() =>
-          routes ? routes.call(name, target, given, call) : call(given),
+          routes ? routes.call(name, target, self, given, call) : call(given),
         );
         routes?.noteShown(result, `${name}()`);
         if (startsWork || isThenable(result)) listener(name, true);

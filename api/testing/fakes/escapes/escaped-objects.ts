@@ -5,6 +5,7 @@
  */
 
 import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
+import { EventEmitter } from "node:events";
 import { Stream } from "node:stream";
 import { runningActivation } from "../../../../models/async/activation.ts";
 import { handles } from "../../../../models/system/operations/show-value.ts";
@@ -34,14 +35,27 @@ const DEPTH = 4;
 /** The number of stack frames that are read to find the caller of a wrapped method. */
 const FRAMES = 6;
 
+/** The methods of `EventEmitter` and `EventTarget` that get or return a listener. */
+const LISTENER_METHODS: readonly string[] = [
+  "on",
+  "once",
+  "off",
+  "addListener",
+  "prependListener",
+  "prependOnceListener",
+  "removeListener",
+  "listenerCount",
+  "listeners",
+  "addEventListener",
+  "removeEventListener",
+];
+
 export interface Host {
   readonly watcher: Watcher;
   readonly isOver: boolean;
   readonly inherited: { readonly inherits: boolean };
   /** Whether a function or the body has given a fake this function. */
   isCallback(value: Method): boolean;
-  /** Whether the running code continues from the method of an operation. */
-  isInOperation(): boolean;
   caution(subject: string, reason: string): void;
 }
 
@@ -59,7 +73,7 @@ export const isContainer = (value: object): boolean =>
   /^(Generator|Iterator Helper|\w+ Iterator|WeakRef|WeakMap)$/.test(tagOf(value));
 
 /** The simulator and the test runner also use the classes of Node.js, so those are never changed. */
-const isOfNode = (holder: object): boolean =>
+export const isOfNode = (holder: object): boolean =>
   [Stream, AsyncLocalStorage, AsyncResource].some((type) => holder instanceof type) ||
   Object.hasOwn(holder, "isPrototypeOf") ||
   Object.hasOwn(holder, "setMaxListeners") ||
@@ -93,7 +107,7 @@ export class EscapedObjects {
     this.makeCall = makeCall;
   }
 
-  private get isInFunction(): boolean {
+  get isInFunction(): boolean {
     const { isOver, watcher, inherited } = this.host;
     if (isOver || watcher.isInMethod) return false;
     const side = this.side.getStore();
@@ -130,13 +144,34 @@ export class EscapedObjects {
     // An async function deep inside an object is probably the fake's own hook, which no function of the test calls.
     if (depth >= DEPTH - 1 && isAsync(value))
       this.warn(`Any call of ${(value as Method).name || "an async function"}(...)`, reason);
+    this.watchListeners(value, reason);
     if (isCollection(value))
       for (const each of Array.isArray(value) ? value : [...value.entries()].flat())
         this.watch(each, reason, depth - 1);
     else if (tagOf(value) === "Promise")
       this.promises.follow(value, (each) => this.watchAwaited(each, reason));
+    else if (value instanceof Event)
+      for (const key of ["data", "detail"]) this.watch(Reflect.get(value, key), reason, depth);
     else if (isContainer(value)) this.watchContainer(value, reason);
     else if (isFunction(value) || !isBuiltIn(value)) this.watchMembers(value, reason, depth);
+  }
+
+  /** Lets the run see the listeners that functions give to an emitter of Node.js, whose class must not change. */
+  watchListeners(value: object, reason: string): void {
+    if (!(value instanceof EventEmitter || value instanceof EventTarget) || this.isKept(value)) return;
+    this.steps++;
+    for (const key of LISTENER_METHODS)
+      this.host.watcher.replacements.shadow(
+        value,
+        key,
+        (method) =>
+          new Proxy(method, {
+            apply: (_, self, given) =>
+              this.isInFunction
+                ? this.makeCall(key, method, self, given, reason)
+                : Reflect.apply(method, self, given),
+          }),
+      );
   }
 
   /** Returns a proxy for a function or a proxy that a callback gets, because neither can be watched in place. */
@@ -222,7 +257,8 @@ export class EscapedObjects {
     const { result, startsOwnWork } = this.host.watcher.call(() =>
       this.makeCall(name, method, self, given.map(unwrapped), reason),
     );
-    const isAsynchronous = startsOwnWork || isThenable(result);
+    // A new response only starts the stream of its body.
+    const isAsynchronous = (startsOwnWork && tagOf(result) !== "Response") || isThenable(result);
     if (isAsynchronous) this.warn(`A call of ${name}(...)`, reason);
     // One warning is enough for all the methods of a query builder.
     if (isAsynchronous && tagOf(result) !== "Promise") return result;

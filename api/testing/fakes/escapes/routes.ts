@@ -1,12 +1,12 @@
 /**
- * The routes on which a fake's own objects reach a function: synchronous callbacks, stored promises, synchronous iterators,
- * symbols and errors. Stand-ins on these routes would change the operations of released tests, and therefore their replays.
+ * The routes on which a fake's own objects reach a function: synchronous and stored callbacks, stored promises, synchronous
+ * iterators, symbols and errors. Stand-ins on these routes would change the operations of released tests, and therefore their replays.
  */
 
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
 import type { Sent } from "../filled-arguments.ts";
-import { callsParameter, handlingOf, namesIn, piecesOf } from "../identity/method-source.ts";
-import { withoutCompared } from "../identity/references.ts";
+import type { Destination } from "../identity/callbacks.ts";
+import { callsParameter, handlingOf } from "../identity/method-source.ts";
 import { hasErrorParameter } from "../node-callbacks.ts";
 import {
   isAsync,
@@ -15,15 +15,31 @@ import {
   isCollection,
   isFunction,
   isObject,
+  isOptions,
   type Method,
   membersOf,
+  OBSERVER_METHODS,
   recordedBy,
   tagOf,
 } from "../shapes.ts";
-import { EscapedObjects, type Host, isContainer, type Side, unwrapped } from "./escaped-objects.ts";
+import { isContinuation, type Position, usesOf } from "./callback-source.ts";
+import {
+  EscapedObjects,
+  isContainer,
+  isOfNode,
+  type Host as ObjectsHost,
+  type Side,
+  unwrapped,
+} from "./escaped-objects.ts";
+import { type Host as CallbacksHost, StoredCallbacks } from "./stored-callbacks.ts";
 
 /** The levels of a result or of arguments that are searched. */
 const DEPTH = 5;
+
+interface Host extends ObjectsHost, CallbacksHost {
+  /** Whether the running code continues from the method of an operation. */
+  isInOperation(): boolean;
+}
 
 type Call = (inputs: unknown[]) => unknown;
 
@@ -73,31 +89,30 @@ const needsProxy = (value: unknown, callback: Method): value is object =>
   (isProxy(value) ||
     (isFunction(value) && (isAsync(value) || Object.keys(value).length > 0 || callsParameter(callback))));
 
-/** Returns a test of whether a callback may call something on its argument at an index. It may instead ignore or compare that. */
-function usesOf(callback: Method): (index: number) => boolean {
-  const { parameters, body } = piecesOf(callback);
-  const isOpaque = /[^\w$\s,:.{}[\]]/.test(parameters) || /\barguments\b|\[native code\]/.test(body);
-  if (isOpaque || isProxy(callback) || Object.keys(callback).length > 0) return () => true;
-  const used = namesIn(withoutCompared(body));
-  // A comma inside a pattern does not end its parameter.
-  const list = parameters.match(/(?:[{[].*[}\]]|[^,])+/gs) ?? [];
-  // A default value or a rest parameter makes these lengths differ.
-  const isExact = list.length === callback.length;
-  return (index) => !isExact || [...namesIn(list[index] ?? "")].some((name) => used.has(name));
-}
+const listenerReason = (name: string): string =>
+  `its object went to a listener that was given to ${name}; let the function await that object, and then make the call`;
 
 export class Escapes {
   readonly objects: EscapedObjects;
   /** For each warning about a synchronous method's work, whether that method has ever started work outside its callbacks. */
   private readonly hasOwnWork = new Map<string, boolean>();
-  private readonly uses = new WeakMap<Method, (index: number) => boolean>();
+  private readonly uses = new WeakMap<Method, (position: Position) => boolean>();
+  private readonly storedCallbacks: StoredCallbacks;
   private readonly host: Host;
 
   constructor(host: Host) {
     this.host = host;
     this.objects = new EscapedObjects(host, (name, method, self, given, reason) =>
-      this.call(name, method, given, (inputs) => Reflect.apply(method, self, inputs), reason),
+      this.storedCallbacks.shown(
+        this.call(name, method, self, given, (inputs) => Reflect.apply(method, self, inputs), reason),
+      ),
     );
+    this.storedCallbacks = new StoredCallbacks(host, (...invocation) => this.invokeStored(...invocation));
+  }
+
+  /** Whether watching may have changed the run. */
+  get hasWatched(): boolean {
+    return this.objects.steps > 0 || this.storedCallbacks.hasWrapped;
   }
 
   /** Returns the warnings that are false, because a callback's work has consisted only of operations and of its function's own code. */
@@ -111,9 +126,10 @@ export class Escapes {
     this.hasOwnWork.set(warning, isOwn || this.hasOwnWork.get(warning) === true);
   }
 
-  /** Watches the contents of the promises and iterators in a value that a function gets. */
+  /** Watches the contents of the promises and iterators, and the listeners of the emitters, in a value that a function gets. */
   noteShown(value: unknown, name: string): void {
     for (const each of objectsIn(value)) {
+      this.objects.watchListeners(each, listenerReason(name));
       const isPromise = tagOf(each) === "Promise";
       if (!isPromise && !isContainer(each)) continue;
       const reason = isPromise
@@ -142,14 +158,21 @@ export class Escapes {
   }
 
   /** Makes a function's synchronous call. `escapedBy` is the reason of the method's object, if that has itself escaped. */
-  call(name: string, method: Method, given: unknown[], call: Call, escapedBy?: string): unknown {
+  call(
+    name: string,
+    method: Method,
+    owner: unknown,
+    given: unknown[],
+    call: Call,
+    escapedBy?: string,
+  ): unknown {
     const { objects } = this;
     const reason =
       escapedBy ??
       `the synchronous method ${name}(...) gave its object to a callback; take that object from an array or a result`;
-    for (const each of objectsIn(given)) objects.noteOwn(each);
+    const to = { name: `${name}(...)`, roots: [method, owner] };
     const inputs = given.map((callback) => {
-      if (!isFunction(callback) || !mayWrap(name, method, given, callback)) return callback;
+      if (!isFunction(callback) || !mayWrap(name, method, given, callback)) return this.stored(callback, to);
       objects.steps++;
       return new Proxy(callback, {
         apply: (_, self, given) => this.invoke({ callback, self, given, reason }),
@@ -174,6 +197,20 @@ export class Escapes {
     }
   }
 
+  /** Returns the form in which a fake gets a function's value that it may store and call back later. */
+  stored(value: unknown, to: Destination): unknown {
+    for (const each of objectsIn(value)) this.objects.noteOwn(each);
+    if (isObject(value) && !isFunction(value) && !isProxy(value) && !isOptions(value))
+      this.watchMethods(value, listenerReason(to.name), () => !this.objects.isInFunction);
+    return this.storedCallbacks.passed(value, to);
+  }
+
+  /** Invokes a listener inside the fake. A middleware from a library is a part of the client, so only the user's own calls count. */
+  invokeStored(name: string, callback: Method, self: unknown, given: unknown[]): unknown {
+    if (this.objects.isInFunction) return Reflect.apply(callback, self, given);
+    return this.invoke({ callback, self, given, reason: listenerReason(name), side: "argument" });
+  }
+
   /** Invokes an operation's callback inside the fake, with the fake's own objects as its arguments. */
   invokeInFake(name: string, invocation: Omit<Invocation, "reason">): unknown {
     const reason = `${name}(...) gave its object to a callback that returns no promise; make that callback async, and await the call in it`;
@@ -190,33 +227,40 @@ export class Escapes {
 
   /** Notes the arguments of an operation. Unlike a callback, an async method of an argument's class runs inside the fake. */
   noteSent(name: string, inputs: readonly unknown[], { copies, others }: Sent): void {
-    const { objects, host } = this;
+    const { objects } = this;
     const shared = [...others].flatMap(([own, sent]) => (own === sent ? [own] : []));
     for (const each of [...copies.values(), ...shared]) if (isObject(each)) objects.noteOwn(each);
     const reason = `${name}(...) gave its object to a method of an argument; pass an async function instead`;
+    for (const input of inputs) this.watchMethods(input, reason, () => this.host.isInOperation());
+  }
+
+  /** Watches the arguments with which a fake calls the methods of a function's object, such as an observer or a job. */
+  private watchMethods(input: unknown, reason: string, isInFake: () => boolean): void {
+    const { objects, host } = this;
+    if (!objects.isOwn(input) || isProxy(input as object) || isBuiltIn(input)) return;
     const apply = (callback: Method, self: unknown, given: unknown[]): unknown =>
-      objects.isOwn(self) && host.isInOperation()
+      objects.isOwn(self) && isInFake()
         ? this.invoke({ callback, self, given, reason, side: "argument" })
         : Reflect.apply(callback, self, given);
-    for (const input of inputs.filter(
-      (each) => objects.isOwn(each) && !isProxy(each as object) && !isBuiltIn(each),
-    ))
-      for (const { holder, key, value } of membersOf(input as object)) {
-        if (holder === input || !isAsync(value) || isProxy(value)) continue;
-        objects.steps++;
-        host.watcher.replacements.replace(holder, key, "value", new Proxy(value, { apply }));
-      }
+    for (const { holder, key, value } of membersOf(input as object)) {
+      const isHandler = isAsync(value) || (isFunction(value) && OBSERVER_METHODS.includes(key));
+      if (!isHandler || isProxy(value) || host.isCallback(value) || isOfNode(holder)) continue;
+      objects.steps++;
+      host.watcher.replacements.replace(holder, key, "value", new Proxy(value, { apply }));
+    }
   }
 
   private invoke({ callback, self, given, reason, side = "function", call }: Invocation): unknown {
     const { objects, host } = this;
     const run: Call = call ?? ((inputs) => Reflect.apply(callback, self, inputs));
     if (host.isOver) return run(given);
-    objects.watch(self, reason);
     if (!this.uses.has(callback)) this.uses.set(callback, usesOf(callback));
+    const uses = this.uses.get(callback)!;
+    if (uses("this")) objects.watch(self, reason);
     const inputs = given.map((each, index) => {
       // A draft must be equal to the same draft from another callback.
-      if (!isObject(each) || (!isProxy(each) && !this.uses.get(callback)!(index))) return each;
+      if (!isObject(each) || (!isProxy(each) && !uses(index))) return each;
+      if (isFunction(each) && isContinuation(callback, index)) return each;
       if (needsProxy(each, callback))
         return objects.observed(each, (!isProxy(each) && (each as Method).name) || "an argument", reason);
       objects.watch(each, reason);

@@ -2,7 +2,7 @@
 
 import type { Method } from "../shapes.ts";
 
-type Trap = NonNullable<ProxyHandler<Method>["get"]>;
+export type Trap = NonNullable<ProxyHandler<Method>["get"]>;
 
 /**
  * Whether V8 has run a trap to resolve a promise. A resolver's frame has neither a name nor a position, and the result of a handler
@@ -26,8 +26,11 @@ function isInResolver(trap: Trap): boolean {
   }
 }
 
-/** Returns the `get` trap of a wrapper. `choose` runs in a microtask of the promise, and may return the wrapper again. */
-export function adoptingTrap(choose: () => Method): Trap {
+/**
+ * Returns the `get` trap of a wrapper. `choose` runs in a microtask of the promise, and may return the wrapper again. `read` returns
+ * the other members.
+ */
+export function adoptingTrap(choose: () => Method, read: Trap = Reflect.get): Trap {
   let isResolving = false;
   function then(resolve: Method): void {
     const value = choose();
@@ -36,8 +39,6 @@ export function adoptingTrap(choose: () => Method): Trap {
     isResolving = false;
   }
   const trap: Trap = (target, key, self) =>
-    key === "then" && !isResolving && !(key in target) && isInResolver(trap)
-      ? then
-      : Reflect.get(target, key, self);
+    key === "then" && !isResolving && !(key in target) && isInResolver(trap) ? then : read(target, key, self);
   return trap;
 }

@@ -6,7 +6,7 @@
 import type { Activation } from "../../../../models/async/activation.ts";
 import { hasHiddenState } from "../../../../models/system/isolation/detached-copy.ts";
 import { type Collection, isCollection, isFunction, isObject, type Method, viewOf } from "../shapes.ts";
-import { adoptingTrap } from "./adoption.ts";
+import { adoptingTrap, type Trap } from "./adoption.ts";
 import { callsParameter, type Handling, sourceOf } from "./method-source.ts";
 
 /** The operation that passes a callback. */
@@ -23,6 +23,13 @@ export interface Passer {
   invoke(callback: Method, self: unknown, given: unknown[]): unknown;
   /** Runs a callback as the original would run, except that it fails when the run ends. */
   invokeInFake(callback: Method, self: unknown, given: unknown[]): unknown;
+}
+
+/** The synchronous method or the property that gets a callback. */
+export interface Destination {
+  readonly name: string;
+  /** The method and its object, from which a scan can find the stored callback. */
+  readonly roots: readonly unknown[];
 }
 
 /** A wrapper, as the verdict on a run sees it. */
@@ -98,16 +105,19 @@ export interface Storage {
   readonly use: WrapperUse;
   /** The methods that have got the wrapper, and their objects. */
   readonly roots: Set<unknown>;
-  readonly create: () => unknown;
+  readonly create?: () => unknown;
 }
 
 interface Entry extends Storage {
-  readonly service: string;
+  /** It is undefined for a wrapper that only watches the callback's arguments, which all services share. */
+  readonly service: string | undefined;
   /** Whether every method that has got the wrapper visibly does nothing but call it. */
   isOnlyCalled: boolean;
   /** The latest operation that has passed the callback, and the earlier ones that were open then. */
   calls: Passer[];
 }
+
+type Invoke = (self: unknown, given: unknown[]) => unknown;
 
 export class Callbacks {
   bypass: Bypass = NO_BYPASS;
@@ -132,8 +142,9 @@ export class Callbacks {
     this.runningCall = runningCall;
   }
 
+  /** A wrapper that only watches is left out, because `watchedRun` checks whether it has changed the run. */
   get uses(): WrapperUse[] {
-    return [...this.byWrapper.values()].map(({ use }) => use);
+    return [...this.byWrapper.values()].flatMap(({ use, service }) => (service === undefined ? [] : use));
   }
 
   get hasWrappers(): boolean {
@@ -172,7 +183,7 @@ export class Callbacks {
     if (activation !== undefined) this.given.add(callback);
     const entries = this.entriesOf(callback, service);
     const own = entries.find((each) => ownerOf(each) === activation);
-    return (own ?? (onlyStores ? entries[0] : undefined))?.wrapper ?? callback;
+    return (own ?? (onlyStores ? entries[0] : undefined) ?? this.watching(callback))?.wrapper ?? callback;
   }
 
   /** Returns what a method gets if it will not wait for the callback. */
@@ -205,6 +216,29 @@ export class Callbacks {
     if (!this.firstRuns.has(callback)) this.firstRuns.set(callback, this);
     entry.calls = [...entry.calls.filter(({ isOpen }) => isOpen), call];
     return entry.wrapper;
+  }
+
+  /** Returns a wrapper that lets `invoke` see the arguments of a callback. The callback does not run as its caller. */
+  forWatching(callback: Method, to: Destination, invoke: Invoke): Method {
+    const entry =
+      this.watching(callback) ??
+      this.register(callback, invoke, { service: undefined, use: newUse(callback, to.name) });
+    for (const root of to.roots) entry.roots.add(root);
+    return entry.wrapper;
+  }
+
+  isWatched(callback: Method): boolean {
+    return this.watching(callback) !== undefined;
+  }
+
+  /** Returns the callback of a wrapper that only watches, and any other value as it is. */
+  unwatched<Value>(code: Value): Value | Method {
+    const entry = this.byWrapper.get(code);
+    return entry !== undefined && entry.service === undefined ? entry.callback : code;
+  }
+
+  private watching(callback: Method): Entry | undefined {
+    return this.entriesOf(callback, undefined)[0];
   }
 
   noteNeeded(callback: Method): void {
@@ -267,14 +301,14 @@ export class Callbacks {
     return this.bypass.sources.includes(sourceOf(callback));
   }
 
-  private entriesOf(callback: Method, service: string): Entry[] {
+  private entriesOf(callback: Method, service: Entry["service"]): Entry[] {
     return (this.byCallback.get(callback) ?? []).filter(
       (each) => each.service === service && !this.retired.has(each.wrapper),
     );
   }
 
   private add(callback: Method, first: Passer): Entry {
-    const apply = (_: Method, self: unknown, given: unknown[]): unknown => {
+    const invoke: Invoke = (self, given) => {
       const { calls } = entry;
       const call =
         calls.find((each) => each === this.runningCall()) ?? calls.find(({ isOpen }) => isOpen) ?? first;
@@ -283,14 +317,22 @@ export class Callbacks {
         ? call.invokeInFake(callback, self, given)
         : call.invoke(callback, self, given);
     };
-    const get = adoptingTrap(() => this.adopted(entry));
+    const { service, name, create } = first.callee;
+    const entry = this.register(callback, invoke, { service, use: newUse(callback, name), create });
+    return entry;
+  }
+
+  private register(
+    callback: Method,
+    invoke: Invoke,
+    facts: Pick<Entry, "service" | "use" | "create">,
+  ): Entry {
+    const get = adoptingTrap(() => this.adopted(entry), facts.service === undefined ? withSource : undefined);
     const entry: Entry = {
+      ...facts,
       callback,
-      wrapper: new Proxy(callback, { apply, get }),
-      service: first.callee.service,
-      use: newUse(callback, first.callee.name),
+      wrapper: new Proxy(callback, { apply: (_, self, given) => invoke(self, given), get }),
       roots: new Set(),
-      create: first.callee.create,
       isOnlyCalled: true,
       calls: [],
     };
@@ -299,6 +341,10 @@ export class Callbacks {
     return entry;
   }
 }
+
+/** A fake may store the source text of a callback, which a proxy does not have. */
+const withSource: Trap = (callback, key, self) =>
+  key === "toString" ? () => callback.toString() : Reflect.get(callback, key, self);
 
 const isStorage = ({ use, isOnlyCalled }: Entry): boolean => mayBeStored(use) || !isOnlyCalled;
 const ownerOf = ({ calls }: Entry): Activation | undefined => calls.at(-1)?.activation;

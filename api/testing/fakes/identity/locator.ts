@@ -158,6 +158,13 @@ export class Locator {
     return referencesIn(reachOf([...roots], new Set(), this.view, budget, ["run"]));
   }
 
+  /** Whether the body, or a fake with these roots, has a reference to a callback. */
+  isShared(callback: Method, roots: readonly unknown[]): boolean {
+    return [[this.body], [...roots]].some(
+      (each) => reachOf(each, new Set([callback]), this.view, BUDGETS.fromTest).found.size > 0,
+    );
+  }
+
   locateForBody(): void {
     this.locate(this.callbacks.storages.filter((each) => this.mayCompare(each)));
   }

@@ -1,0 +1,35 @@
+/** Predicts from a callback's source which of a fake's objects it may use. A test could notice that one is watched, so the others are not. */
+
+import { isProxy } from "../../../../sim/structures/plain-data.ts";
+import { namesIn, piecesOf } from "../identity/method-source.ts";
+import { withoutCompared } from "../identity/references.ts";
+import type { Method } from "../shapes.ts";
+
+/** The index of a callback's argument, or its receiver. */
+export type Position = number | "this";
+
+/** Returns a test of whether a callback may call something on the object at a position. It may instead ignore or compare that. */
+export function usesOf(callback: Method): (position: Position) => boolean {
+  const { parameters, body } = piecesOf(callback);
+  const isOpaque = /[^\w$\s,:.{}[\]]/.test(parameters) || /\barguments\b|\[native code\]/.test(body);
+  if (isOpaque || isProxy(callback) || Object.keys(callback).length > 0) return () => true;
+  const used = namesIn(withoutCompared(body));
+  // A comma inside a pattern does not end its parameter.
+  const list = parameters.match(/(?:[{[].*[}\]]|[^,])+/gs) ?? [];
+  // A default value or a rest parameter makes these lengths differ.
+  const isExact = list.length === callback.length;
+  return (position) =>
+    position === "this"
+      ? used.has("this")
+      : !isExact || [...namesIn(list[position] ?? "")].some((name) => used.has(name));
+}
+
+export const mayUseObjects = (callback: Method): boolean =>
+  (["this", 0, ...Array(callback.length).keys()] as const).some(usesOf(callback));
+
+/** Whether a parameter continues the fake's own work, as `next` does in a middleware. */
+export const isContinuation = (callback: Method, index: number): boolean =>
+  piecesOf(callback)
+    .parameters.replace(/[{[].*[}\]]/s, "")
+    .split(",")
+    [index]?.trim() === "next";

@@ -1,0 +1,76 @@
+/**
+ * Wraps the callbacks that functions give to synchronous methods, constructors and properties, so that the run sees the objects which
+ * a fake later passes to them. `Callbacks` and `StoredWrappers` hide these wrappers from the test, as they hide those of operations.
+ */
+
+import { isProxy } from "../../../../sim/structures/plain-data.ts";
+import type { Callbacks, Destination } from "../identity/callbacks.ts";
+import { sourceOf } from "../identity/method-source.ts";
+import type { StoredWrappers } from "../identity/stored-wrappers.ts";
+import { isClass, isFunction, isObject, isOptions, type Method, OPTIONS_DEPTH } from "../shapes.ts";
+import type { Watcher } from "../watcher.ts";
+import { mayUseObjects } from "./callback-source.ts";
+
+export interface Host {
+  readonly watcher: Watcher;
+  readonly callbacks: Callbacks;
+  readonly stored: StoredWrappers;
+  isCallback(value: Method): boolean;
+}
+
+/** Runs a callback that has been given to the destination with this name. */
+type Invoke = (name: string, callback: Method, self: unknown, given: unknown[]) => unknown;
+
+export class StoredCallbacks {
+  hasWrapped = false;
+  /** For each callback's source text, whether it must keep its identity. A scan is too slow to be repeated for each closure. */
+  private readonly isShared = new Map<string, boolean>();
+  private readonly host: Host;
+  private readonly invoke: Invoke;
+
+  constructor(host: Host, invoke: Invoke) {
+    this.host = host;
+    this.invoke = invoke;
+  }
+
+  /** Returns the value to give to the fake. An object of options keeps its identity, so its callbacks are replaced until the run ends. */
+  passed(value: unknown, to: Destination, depth: number = OPTIONS_DEPTH): unknown {
+    if (!isObject(value) || isProxy(value)) return value;
+    if (isFunction(value)) return this.mayWrap(value, to) ? this.wrapperOf(value, to) : value;
+    if (depth === 0 || !isOptions(value)) return value;
+    for (const [key, member] of Object.entries(Object.getOwnPropertyDescriptors(value))) {
+      const passed = this.passed(member.value, to, depth - 1);
+      if (isFunction(passed) && passed !== member.value)
+        this.host.watcher.replacements.replace(value, key, "value", passed);
+    }
+    return value;
+  }
+
+  /** Returns a result with the originals in place of the wrappers, as a function expects from `emitter.listeners(...)`. */
+  shown(result: unknown): unknown {
+    const { callbacks } = this.host;
+    const isList =
+      this.hasWrapped &&
+      Array.isArray(result) &&
+      result.some((each) => !Object.is(callbacks.unwatched(each), each));
+    return isList ? result.map((each) => callbacks.unwatched(each)) : callbacks.unwatched(result);
+  }
+
+  private wrapperOf(callback: Method, to: Destination): Method {
+    this.hasWrapped = true;
+    return this.host.callbacks.forWatching(callback, to, (self, given) =>
+      this.invoke(to.name, callback, self, given),
+    );
+  }
+
+  /** A fake that already has the original could not match it with a wrapper, and neither could the body. */
+  private mayWrap(callback: Method, { roots }: Destination): boolean {
+    const { host, isShared } = this;
+    if (host.callbacks.isWatched(callback)) return true;
+    if (isClass(callback) || host.isCallback(callback) || host.callbacks.isBypassed(callback)) return false;
+    if (!mayUseObjects(callback)) return false;
+    const source = sourceOf(callback);
+    if (!isShared.has(source)) isShared.set(source, host.stored.locator.isShared(callback, roots));
+    return !isShared.get(source);
+  }
+}

@@ -1,0 +1,396 @@
+/** A fake gives its own objects to the listeners that functions have stored in it. A search warns about their asynchronous calls. */
+
+import { EventEmitter } from "node:events";
+import { compileFunction } from "node:vm";
+import { checkEveryFault, external } from "bokisim/testing";
+import fc from "fast-check";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { wait } from "./event-ways.ts";
+
+beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
+afterEach(() => void vi.restoreAllMocks());
+
+const numRuns = Number(process.env.ESCAPE_RUNS ?? 300);
+const warnings = () => console.warn.mock.calls.flat();
+const subjects = () => warnings().map((text) => text.split(" gets no faults")[0]);
+const keyOf = (object) => fc.constantFrom(...Object.keys(object));
+const TWO_RUNS = { faults: [], runs: 2, strict: true };
+
+class Message {
+  #record;
+  constructor(record) {
+    this.#record = record;
+  }
+  async ack() {
+    this.#record();
+  }
+  text() {
+    return "hello";
+  }
+}
+
+const SHAPES = {
+  class: (record) => new Message(record),
+  literal: (record) => ({ ack: async () => record(), text: () => "hello" }),
+  promises: (record) => ({ ack: () => Promise.resolve(record()), text: () => "hello" }),
+};
+
+/** Each has the members with which a fake offers the events of `source`, and the code with which a function subscribes. */
+const WAYS = {
+  emitter: [(source) => ({ source }), (bus, listener) => bus.source.on("message", listener)],
+  once: [(source) => ({ source }), (bus, listener) => bus.source.once("message", listener)],
+  method: [
+    (source) => ({ subscribe: (listener) => void source.on("message", listener) }),
+    (bus, listener) => bus.subscribe(listener),
+  ],
+  variable: [
+    (source) => {
+      let stored = null;
+      source.on("message", (message) => stored(message));
+      return { handle: (listener) => void (stored = listener) };
+    },
+    (bus, listener) => bus.handle(listener),
+  ],
+  property: [
+    (source) => {
+      const socket = { onmessage: null, async send() {} };
+      source.on("message", (message) => socket.onmessage(message));
+      return { socket };
+    },
+    (bus, listener) => (bus.socket.onmessage = listener),
+  ],
+  "property of a copy": [
+    (source) => {
+      const socket = { onmessage: null };
+      source.on("message", (message) => socket.onmessage(message));
+      return { connect: async () => ({ socket }) };
+    },
+    async (bus, listener) => ((await bus.connect()).socket.onmessage = listener),
+  ],
+  "copied emitter": [
+    (source) => ({ watch: async () => source }),
+    async (bus, listener) => void (await bus.watch()).on("message", listener),
+  ],
+  "escaped emitter": [
+    (source) => ({ ready: Promise.resolve({ listen: (listener) => void source.on("message", listener) }) }),
+    async (bus, listener) => (await bus.ready).listen(listener),
+  ],
+  worker: [
+    (source) => ({
+      Worker: class {
+        #process;
+        constructor(_queue, process) {
+          this.#process = process;
+          source.on("message", (message) => this.#process(message));
+        }
+      },
+    }),
+    (bus, listener) => new bus.Worker("jobs", listener),
+  ],
+  "options of a constructor": [
+    (source) => ({
+      Consumer: class {
+        constructor(options) {
+          source.on("message", (message) => options.topics[0].handle(message));
+        }
+      },
+    }),
+    (bus, handle) => new bus.Consumer({ topics: [{ name: "jobs", handle }] }),
+  ],
+  "plain observer": [
+    (source) => ({ observe: (observer) => void source.on("message", (message) => observer.next(message)) }),
+    (bus, next) => bus.observe({ next }),
+  ],
+  "instance of an observer": [
+    (source) => ({ observe: (observer) => void source.on("message", (message) => observer.next(message)) }),
+    (bus, listener) =>
+      bus.observe(
+        new (class {
+          next(message) {
+            listener(message);
+          }
+        })(),
+      ),
+  ],
+  EventTarget: [
+    (source) => {
+      const target = new EventTarget();
+      source.on("message", (detail) => target.dispatchEvent(new CustomEvent("message", { detail })));
+      return { target };
+    },
+    (bus, listener) => bus.target.addEventListener("message", (event) => listener(event.detail)),
+  ],
+  MessageEvent: [
+    (source) => ({
+      listen: (listener) =>
+        void source.on("message", (data) => listener(new MessageEvent("message", { data }))),
+    }),
+    (bus, listener) => bus.listen(({ data }) => listener(data)),
+  ],
+};
+
+/** Each makes a listener that passes its message to `use`, or adds it to `kept` for the function. */
+const LISTENERS = {
+  synchronous: (use) => (message) => void use(message),
+  async: (use) => async (message) => await use(message),
+  late: (use) => async (message) => use(await message),
+  timer: (use) => (message) => void setTimeout(() => use(message), 1),
+  bound: (use) => use.bind(null),
+  mock: (use) => vi.fn(use),
+  keeping: (_use, kept) => (message) => void kept.push(message),
+};
+
+const TRIGGERS = {
+  operation: { inFunction: (bus) => bus.publish() },
+  synchronous: { inFunction: (bus) => bus.deliver() },
+  timer: { inFunction: (bus) => bus.publishLater() },
+  "another function": { inBody: (cluster) => cluster.call("publish") },
+  body: { inBody: (_cluster, bus) => bus.deliver() },
+};
+
+const programs = fc.record({
+  way: keyOf(WAYS),
+  listener: keyOf(LISTENERS),
+  trigger: keyOf(TRIGGERS),
+  shape: keyOf(SHAPES),
+  use: fc.constantFrom("ack", "ack", "text", "own message"),
+  fakeAcks: fc.boolean(),
+});
+
+test("a warning names exactly those calls of a listener that reach a fake directly", { timeout: 0 }, () =>
+  fc.assert(
+    fc.asyncProperty(programs, async ({ way, listener, trigger, shape, use, fakeAcks }) => {
+      console.warn.mockClear();
+      const [[membersFor, subscribe], { inFunction, inBody }] = [WAYS[way], TRIGGERS[trigger]];
+      let [isCalling, isDirect, uses] = [false, false, 0];
+      const bus = external("bus", () => {
+        const source = new EventEmitter();
+        function deliver() {
+          const message = SHAPES[shape](() => void (isDirect ||= isCalling));
+          source.emit("message", message);
+          return message;
+        }
+        async function publish() {
+          const message = deliver();
+          if (fakeAcks) await message.ack();
+        }
+        return {
+          ...membersFor(source),
+          async ping() {},
+          publish,
+          deliver: () => void deliver(),
+          publishLater: async () => void setTimeout(publish, 5),
+        };
+      });
+      function useMessage(message) {
+        uses++;
+        isCalling = true;
+        const result = use === "own message" ? SHAPES[shape](() => {}).ack() : message[use]();
+        isCalling = false;
+        return result;
+      }
+      async function consume() {
+        const kept = [];
+        await subscribe(bus, LISTENERS[listener](useMessage, kept));
+        await bus.ping();
+        await inFunction?.(bus);
+        await wait(100);
+        for (const message of kept) await useMessage(message);
+      }
+      async function body(cluster) {
+        [isDirect, uses] = [false, 0];
+        const done = cluster.call("consume");
+        await cluster.sleep("50ms");
+        await inBody?.(cluster, bus);
+        await done;
+        expect(uses).toBe(1);
+      }
+      await checkEveryFault({ consume, publish: () => bus.publish() }, body, TWO_RUNS);
+      const named = subjects().filter((subject) => !subject.startsWith("The work that bus.deliver"));
+      expect(named, warnings().join("\n")).toEqual(isDirect ? ["A call of ack(...)"] : []);
+    }),
+    { seed: 1, numRuns },
+  ),
+);
+
+/** Each makes the members of a fake that stores listeners, and compares them by identity. */
+const REGISTRIES = {
+  emitter() {
+    const emitter = new EventEmitter();
+    return {
+      on: (listener) => void emitter.on("message", listener),
+      off: (listener) => void emitter.off("message", listener),
+      list: () => emitter.listeners("message"),
+    };
+  },
+  set() {
+    const set = new Set();
+    return {
+      on: (listener) => void set.add(listener),
+      off: (listener) => void set.delete(listener),
+      list: () => [...set],
+    };
+  },
+  "replaced array"() {
+    let all = [];
+    return {
+      on: (listener) => void (all = [...all, listener]),
+      off: (listener) => void (all = all.filter((each) => each !== listener)),
+      list: () => all,
+    };
+  },
+};
+
+const STEPS = {
+  on: (bus, listener) => bus.on(listener),
+  off: (bus, listener) => bus.off(listener),
+  has: (bus, listener) => bus.has(listener),
+  includes: (bus, listener) => bus.list().includes(listener),
+  count: (bus) => bus.list().length,
+  publish: (bus) => bus.publish(),
+};
+
+const busFor = (registry) => ({
+  ...registry,
+  has: (listener) => registry.list().includes(listener),
+  publish: async () => registry.list().map((listener) => listener({ text: () => "hello" })),
+});
+
+const subscriptions = fc.record({
+  registry: keyOf(REGISTRIES),
+  steps: fc.array(fc.tuple(keyOf(STEPS), fc.nat(1)), { minLength: 1, maxLength: 8 }),
+  sharesFake: fc.boolean(),
+  sharesListeners: fc.boolean(),
+});
+
+test("subscriptions behave as in plain Node.js in every run, without further runs", { timeout: 0 }, () =>
+  fc.assert(
+    fc.asyncProperty(subscriptions, async ({ registry, steps, sharesFake, sharesListeners }) => {
+      const newListeners = () => [0, 1].map((id) => (message) => `${id} ${message.text()}`);
+      const [shared, kept] = [REGISTRIES[registry](), newListeners()];
+      async function perform(bus) {
+        const [listeners, seen] = [sharesListeners ? kept : newListeners(), [await bus.publish()]];
+        for (const [step, id] of steps) seen.push((await STEPS[step](bus, listeners[id])) ?? null);
+        for (const listener of listeners) while (bus.has(listener)) bus.off(listener);
+        return seen;
+      }
+      const expected = await perform(busFor(REGISTRIES[registry]()));
+      const bus = external("bus", () => busFor(sharesFake ? shared : REGISTRIES[registry]()));
+      const results = [];
+      const body = async (cluster) => void results.push(await cluster.call("f"));
+      const { runs } = await checkEveryFault({ f: () => perform(bus) }, body, { faults: [], runs: 3 });
+      expect(results).toEqual(Array(runs).fill(expected));
+      expect(shared.list()).toEqual([]);
+    }),
+    { seed: 1, numRuns },
+  ),
+);
+
+const withListeners = (listeners) =>
+  external("bus", () => ({
+    on: (listener) => void listeners.add(listener),
+    async publish() {
+      for (const listener of listeners) await listener(SHAPES.literal(() => {}));
+    },
+  }));
+
+test("a set that all runs share keeps one original listener", async () => {
+  const listeners = new Set();
+  const bus = withListeners(listeners);
+  const listener = (message) => message.text();
+  async function f() {
+    bus.on(listener);
+    await bus.publish();
+  }
+  const body = vi.fn((cluster) => cluster.call("f").then(() => expect(listeners.size).toBe(1)));
+  expect(body).toHaveBeenCalledTimes((await checkEveryFault({ f }, body, TWO_RUNS)).runs);
+  expect([...listeners]).toEqual([listener]);
+});
+
+test("the body finds its own listener in a variable", async () => {
+  let stored = null;
+  const bus = external("bus", () => ({ on: (listener) => void (stored = listener), async ping() {} }));
+  const listener = (message) => message.text();
+  const f = () => bus.ping(bus.on(listener));
+  const body = vi.fn(async (cluster) => {
+    stored = undefined;
+    await cluster.call("f");
+    expect(stored).toBe(listener);
+  });
+  expect(body).toHaveBeenCalledTimes((await checkEveryFault({ f }, body, TWO_RUNS)).runs);
+});
+
+test("options keep their identity, and get their callbacks back", async () => {
+  const observers = new Set();
+  const bus = external("bus", () => ({
+    observe: (observer) => void observers.add(observer),
+    forget: (observer) => observers.delete(observer),
+    ping: async () => {},
+  }));
+  const next = (message) => message.text();
+  const observer = { next };
+  const f = () => bus.ping(bus.observe(observer)).then(() => bus.forget(observer));
+  const body = vi.fn(async (cluster) => expect(await cluster.call("f")).toBe(true));
+  expect(body).toHaveBeenCalledTimes((await checkEveryFault({ f }, body, TWO_RUNS)).runs);
+  expect(observer.next).toBe(next);
+});
+
+test("a function that calls its own listener gets no warning", async () => {
+  const bus = external("bus", () => ({ observe() {}, async ping() {} }));
+  async function f() {
+    const observer = { next: (message) => message.ack() };
+    bus.observe(observer);
+    await bus.ping(await observer.next(SHAPES.literal(() => {})));
+  }
+  await checkEveryFault({ f }, (cluster) => cluster.call("f"), TWO_RUNS);
+  expect(warnings()).toEqual([]);
+});
+
+test.each([
+  ["the user's", async (request, next) => await next({ ...request, isSigned: true })],
+  [
+    "a library's",
+    compileFunction("return async (request, proceed) => await request.sign().then(proceed)", [], {
+      filename: "/app/node_modules/signer/index.js",
+    })(),
+  ],
+])("%s middleware is a part of its operation", async (_, middleware) => {
+  const http = external("http", () => {
+    let around = null;
+    return {
+      use: (given) => void (around = given),
+      get: async () => await around({ async sign() {} }, async () => 200),
+    };
+  });
+  const f = () => http.get(http.use(middleware));
+  await checkEveryFault({ f }, async (cluster) => expect(await cluster.call("f")).toBe(200), TWO_RUNS);
+  expect(warnings()).toEqual([]);
+});
+
+test("a search finds a double charge once the function follows the warning", async () => {
+  const queue = external("queue", () =>
+    Object.assign(new EventEmitter(), {
+      charges: [],
+      async poll() {
+        setTimeout(() => this.emit("order", { charge: async () => void this.charges.push(1) }), 5);
+      },
+    }),
+  );
+  const charge = (order) => order.charge().catch(() => order.charge());
+  const body = (cluster) =>
+    Promise.allSettled([cluster.call("f")])
+      .then(() => cluster.settle())
+      .then(() => expect(queue.charges.length, "charges").toBeLessThan(2));
+  async function inListener() {
+    queue.once("order", charge);
+    await queue.poll().then(() => wait(20));
+  }
+  await checkEveryFault({ f: inListener }, body, { faults: ["timeout"] });
+  expect(subjects()).toEqual(["A call of charge(...)"]);
+  async function inFunction() {
+    const order = new Promise((resolve) => queue.once("order", resolve));
+    await queue.poll();
+    await charge(await order);
+  }
+  await expect(checkEveryFault({ f: inFunction }, body, { faults: ["timeout"] })).rejects.toThrow("charges");
+});
