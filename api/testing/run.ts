@@ -57,8 +57,10 @@ export interface Run extends RunWithWrappers {
   readonly remedies: Remedies;
   /** See `CopiedEmitters`. */
   readonly lostSubscriptions: readonly string[];
-  /** The warnings of `Fills` and `CallOrder`. */
+  /** The warnings of `Fills`, `CallOrder` and `ContextReads`. */
   readonly guesses: readonly string[];
+  /** The warnings of `ContextReads`, which may also explain a failure. */
+  readonly hiddenValues: readonly string[];
   /** Whether the run has used program order. */
   readonly keepsOrder: boolean;
   /** See `CallOrder.reordering`. */
@@ -261,7 +263,10 @@ function attempt(
       omission,
       remedies: services.remedies,
       lostSubscriptions: [...lostSubscriptions],
-      guesses: [...services.fills.warnings.values(), ...services.order.warnings.values()],
+      guesses: [services.fills, services.order, services.contextReads].flatMap(({ warnings }) => [
+        ...warnings.values(),
+      ]),
+      hiddenValues: [...services.contextReads.warnings.values()],
       keepsOrder: services.order.isKept,
       reordering: services.order.reordering,
       overtaker: services.order.overtaker,

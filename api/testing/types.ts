@@ -93,6 +93,12 @@ export interface ExternalOptions {
    * none is `late`. By default, only a pooled connection or a transaction keeps the order of concurrent requests.
    */
   readonly singleConnection?: boolean | undefined;
+  /**
+   * Whether the fake's asynchronous methods see their caller's `AsyncLocalStorage` values. Set it to true for a client that reads the
+   * current tenant or transaction there, and to false for a server. By default, reading such a value causes a warning. A method that
+   * waits for an async callback always sees the values.
+   */
+  readonly sharesAsyncContext?: boolean | undefined;
 }
 
 /** The options of `runOnce`. */

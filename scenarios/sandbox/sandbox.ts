@@ -26,6 +26,8 @@ const BUILTINS: readonly Builtin[] = [
 
 const storage = new AsyncLocalStorage();
 
+export const isSandboxStorage = (value: object): boolean => value === storage;
+
 /** Runs synchronous code that may simulate async functions. */
 export function inSandbox<Value>(code: () => Value): Promise<Value> {
   return inTask(() => {

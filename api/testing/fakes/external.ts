@@ -53,6 +53,7 @@ export function external<Fake extends object>(
     name,
     create,
     changesArguments,
+    sharesAsyncContext: options?.sharesAsyncContext,
     current,
     isIndirect: false,
     isOrdered: false,

@@ -64,6 +64,7 @@ export interface Callee extends ExternalTarget {
   readonly transaction?: object | undefined;
   /** See `ExternalOptions`. */
   readonly changesArguments: boolean | undefined;
+  readonly sharesAsyncContext: boolean | undefined;
   /** Returns the object that has the method. */
   owner(): unknown;
   /** Returns the method. */
@@ -160,18 +161,17 @@ export class Operation implements Passer {
     const { services, callee, activation } = this;
     if (!activation.scope.admits(callee.name)) return new Promise(() => {});
     const [inContext, inCaller] = [services.callbackContext.getStore(), AsyncLocalStorage.snapshot()];
-    const { copy: inputs, ...sent } = this.sent(given, (callback) =>
-      this.passed(services.callbacks.unwatched(callback), given),
-    );
+    const { copy: inputs, ...sent } = this.sent(given, (callback) => this.passed(callback, given));
     const filled = new FilledArguments(callee, given, sent);
     this.filled = filled;
     services.escapes?.noteSent(callee.name, inputs, sent);
-    const callInFake = (): unknown =>
-      this.verified(services.runningCall.run(this, () => filled.call(() => callee.call(inputs))));
+    const callInFake = (): unknown => {
+      if (!this.hasCallersContext) services.contextReads.watch(this, callee, inCaller);
+      return this.verified(services.runningCall.run(this, () => filled.call(() => callee.call(inputs))));
+    };
     // Contexts cannot be merged, so a callback can have the values of both sides only if the method adds to those of its caller.
     this.hasCallersContext =
-      this.hasAsyncCallback &&
-      !services.isBeforeV3 &&
+      (callee.sharesAsyncContext === true || (this.hasAsyncCallback && !services.isBeforeV3)) &&
       (inContext === undefined || extendedContexts.has(inContext));
     const call = this.hasCallersContext
       ? (): unknown => withUserContext(inCaller, activation.scope, callInFake)
@@ -371,8 +371,9 @@ export class Operation implements Passer {
     return { copy, copies, others };
   }
 
-  private passed(callback: Method, given: unknown[]): Method {
+  private passed(argument: Method, given: unknown[]): Method {
     const { callbacks, learnt } = this.services;
+    const callback = callbacks.unwatched(argument);
     if (learnt.has(this.commitsEarly)) {
       this.services.warn(
         `The callback of ${this.callee.name}(...)`,
@@ -382,7 +383,7 @@ export class Operation implements Passer {
     }
     this.hasAsyncCallback ||= this.runsAsCaller(callback);
     const method = this.callee.current() as Method;
-    const handling = handlingOf(method, given, callback);
+    const handling = handlingOf(method, given, argument);
     // Only a wrapper can bring a declared client's changes to its callback.
     const showsChanges = this.callee.changesArguments === true && handling.calls && !handling.keeps;
     this.onlyStores ||=

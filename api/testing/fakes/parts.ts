@@ -27,6 +27,7 @@ export interface Part
     | "name"
     | "create"
     | "changesArguments"
+    | "sharesAsyncContext"
     | "owner"
     | "isIndirect"
     | "isOrdered"

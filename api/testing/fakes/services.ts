@@ -16,6 +16,7 @@ import { type InContext, OwnStorage } from "./async-context.ts";
 import { BorrowedMethods } from "./borrowed-methods.ts";
 import { CallOrder } from "./call-order.ts";
 import { Connections } from "./connections.ts";
+import { ContextReads } from "./context-reads.ts";
 import { CopiedEmitters } from "./copied-emitters.ts";
 import { EarlyTurns } from "./early-turns.ts";
 import { Escapes } from "./escapes/routes.ts";
@@ -135,6 +136,7 @@ export class Services {
   readonly runningCall: OwnStorage<object> = new OwnStorage();
   /** In a callback, the fake's context, in which a fake may keep the current transaction. */
   readonly callbackContext: OwnStorage<InContext> = new OwnStorage();
+  readonly contextReads: ContextReads = new ContextReads(this.watcher.replacements, this.runningCall);
   readonly callbacks: Callbacks = new Callbacks(() => this.runningCall.getStore());
   readonly stored: StoredWrappers = new StoredWrappers(this.callbacks, this);
   readonly returned: ReturnedCallbacks;

@@ -476,15 +476,23 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     : exposed(handle);
 }
 
+/** Whether a fake's own operation is using a handle, such as a connection, that it may have found in its caller's async context. */
+function continuesOperation({ name, service, sharesAsyncContext }: Part, { runningCall }: Services): boolean {
+  const operation = runningCall.getStore() as Operation | undefined;
+  const isOwn = operation?.isOpen === true && operation.callee.service === service;
+  return sharesAsyncContext === true && isOwn && name.includes("()");
+}
+
 function callOutsideFunctions(part: Part, given: readonly unknown[], call: () => unknown): unknown {
   const [{ result, isHandled }, services] = [noticingHandler(call, given), currentServices()];
   // A module may keep a handle such as `db.collection("users")`, so each run repeats the call.
   const handle = { ...resultOf(part), current: oncePerRun(call, result) };
   if (!isThenable(result)) return exposed(handle);
   const isInFake = services !== undefined && runningScope() === services.scope;
-  if (isInFake)
-    services.warn(`${part.name}(...)`, "a fake or a callback that a fake had stored made the call");
-  else if (services?.strays.isStray && runningScope() !== undefined)
+  if (isInFake) {
+    if (!continuesOperation(part, services))
+      services.warn(`${part.name}(...)`, "a fake or a callback that a fake had stored made the call");
+  } else if (services?.strays.isStray && runningScope() !== undefined)
     services.caution(`${part.name}(...)`, "the body triggered the listener or other code that made the call");
   const isChainable = chainMethodsOf(result).length > 0;
   // A stand-in would read `then` later than `await` does, and Dexie's getter would lose the current transaction.

@@ -170,6 +170,7 @@ export class Escapes {
     const reason =
       escapedBy ??
       `the synchronous method ${name}(...) gave its object to a callback; take that object from an array or a result`;
+    objects.noteOwn(given);
     const to = { name: `${name}(...)`, roots: [method, owner] };
     const inputs = given.map((callback) => {
       if (!isFunction(callback) || !mayWrap(name, method, given, callback)) return this.stored(callback, to);

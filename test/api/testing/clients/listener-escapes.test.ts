@@ -335,6 +335,73 @@ test("options keep their identity, and get their callbacks back", async () => {
   expect(observer.next).toBe(next);
 });
 
+const idOf = (message) => message.id;
+
+/** Each has the members of a fake, and a correct function that returns true. */
+const HARMLESS = {
+  "a list of an emitter's listeners": [
+    () => ({ events: new EventEmitter() }),
+    ({ events }) => events.on("message", idOf).listeners("message").includes(idOf),
+  ],
+  "an emitter that is read twice": [
+    () => ({ events: new EventEmitter() }),
+    (bus) => Object.is(bus.events, bus.events),
+  ],
+  "a removal from an EventTarget": [
+    () => ({ target: new EventTarget() }),
+    ({ target }) => {
+      const types = [];
+      const note = (event) => types.push(event.type);
+      target.addEventListener("message", note);
+      target.removeEventListener("message", note);
+      return target.dispatchEvent(new Event("message")) && types.length === 0;
+    },
+  ],
+  "a property that is read back": [
+    () => ({ onmessage: null }),
+    (bus) => (bus.onmessage = idOf) && bus.onmessage === idOf,
+  ],
+  "a replaced method": [
+    () => ({ async has() {} }),
+    (bus) => (bus.has = async (key) => key.length > 0) && bus.has("key"),
+  ],
+  "a stored source text": [
+    () => ({ define: (code) => String(code) }),
+    (bus) => bus.define(idOf).includes("message.id"),
+  ],
+  "a handler that creates a response": [
+    () => ({
+      route(handler) {
+        this.get = async () => handler({ text: (body) => new Response(body) }).ok;
+      },
+    }),
+    (bus) => bus.route((context) => context.text("ok")) ?? bus.get(),
+  ],
+  "options that an operation gets too": [
+    () => ({ configure() {}, run: async ({ job }) => await job(1) }),
+    (bus) => {
+      const options = { job: (id) => Promise.resolve(id > 0) };
+      return bus.configure(options) ?? bus.run(options);
+    },
+  ],
+};
+
+test.each(Object.entries(HARMLESS))(
+  "watching %s causes no warning and no further run",
+  async (_, [create, use]) => {
+    const bus = external("bus", () => ({ async ping() {}, ...create() }));
+    const f = () => bus.ping().then(() => use(bus));
+    async function bodyRuns(runs) {
+      const body = vi.fn(async (cluster) => expect(await cluster.call("f")).toBe(true));
+      await checkEveryFault({ f }, body, { faults: [], runs });
+      return body.mock.calls.length;
+    }
+    const [one, two, three] = [await bodyRuns(1), await bodyRuns(2), await bodyRuns(3)];
+    expect(two - one).toBe(three - two);
+    expect(warnings()).toEqual([]);
+  },
+);
+
 test("a function that calls its own listener gets no warning", async () => {
   const bus = external("bus", () => ({ observe() {}, async ping() {} }));
   async function f() {
