@@ -17,10 +17,6 @@ const SUBSCRIBING: readonly string[] = [
 ];
 const UNSUBSCRIBING: readonly string[] = ["off", "removeListener"];
 
-/** Node's emitter and the libraries that imitate it keep their listeners in this field, which a copy does not share. */
-export const holdsListeners = (value: object): boolean =>
-  Object.hasOwn(value, "_events") && has(value, "on") && has(value, "removeListener");
-
 const call = (emitter: object, key: string, given: unknown[]): unknown =>
   Reflect.apply(Reflect.get(emitter, key) as Method, emitter, given);
 

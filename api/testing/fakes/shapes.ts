@@ -95,6 +95,10 @@ export const OPTIONS_DEPTH = 4;
 export const isOptions = (value: object): boolean =>
   Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype;
 
+/** Node's emitter and the libraries that imitate it keep their listeners in this field, which a copy does not share. */
+export const holdsListeners = (value: object): boolean =>
+  Object.hasOwn(value, "_events") && has(value, "on") && has(value, "removeListener");
+
 /** Rules out most rows of a large result quickly. */
 const mayBeEmitter = (value: object): boolean =>
   Object.getPrototypeOf(value) !== Object.prototype ||

@@ -10,7 +10,6 @@ import { userCodeError } from "../../../models/system/user-code/user-code-error.
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { CLASS_KEYS, exposeBetweenRuns, mayBorrow } from "./borrowed-methods.ts";
 import { asConnection, beginsTransaction } from "./connections.ts";
-import { holdsListeners } from "./copied-emitters.ts";
 import { unwrapped } from "./escapes/escaped-objects.ts";
 import { internalsOf } from "./identity/internals.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
@@ -44,6 +43,7 @@ import {
 import {
   chainMethodsOf,
   dataOf,
+  holdsListeners,
   isAsync,
   isBuiltIn,
   isClass,

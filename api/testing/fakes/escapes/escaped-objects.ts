@@ -12,6 +12,7 @@ import { handles } from "../../../../models/system/operations/show-value.ts";
 import { isOfUser, isOutside } from "../../../../models/system/user-code/source-line.ts";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
 import { OwnStorage } from "../async-context.ts";
+import type { Callbacks } from "../identity/callbacks.ts";
 import { fileOf, runningFrames } from "../running-code.ts";
 import {
   isAsync,
@@ -52,6 +53,7 @@ const LISTENER_METHODS: readonly string[] = [
 
 export interface Host {
   readonly watcher: Watcher;
+  readonly callbacks: Callbacks;
   readonly isOver: boolean;
   readonly inherited: { readonly inherits: boolean };
   /** Whether a function or the body has given a fake this function. */
@@ -159,19 +161,22 @@ export class EscapedObjects {
   /** Lets the run see the listeners that functions give to an emitter of Node.js, whose class must not change. */
   watchListeners(value: object, reason: string): void {
     if (!(value instanceof EventEmitter || value instanceof EventTarget) || this.isKept(value)) return;
+    // Reading a stream has its own warning.
+    if (value instanceof Stream) return;
     this.steps++;
-    for (const key of LISTENER_METHODS)
-      this.host.watcher.replacements.shadow(
-        value,
-        key,
-        (method) =>
-          new Proxy(method, {
-            apply: (_, self, given) =>
-              this.isInFunction
-                ? this.makeCall(key, method, self, given, reason)
-                : Reflect.apply(method, self, given),
-          }),
-      );
+    const { watcher, callbacks } = this.host;
+    for (const key of LISTENER_METHODS) {
+      // Other code may remove a function's listener, as `events.once` does.
+      const apply = (method: Method, self: unknown, given: unknown[]): unknown =>
+        this.isInFunction
+          ? this.makeCall(key, method, self, given, reason)
+          : Reflect.apply(
+              method,
+              self,
+              given.map((each) => callbacks.watched(each)),
+            );
+      watcher.replacements.shadow(value, key, (method) => new Proxy(method, { apply }));
+    }
   }
 
   /** Returns a proxy for a function or a proxy that a callback gets, because neither can be watched in place. */

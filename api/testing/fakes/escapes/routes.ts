@@ -261,14 +261,15 @@ export class Escapes {
     const inputs = given.map((each, index) => {
       // A draft must be equal to the same draft from another callback.
       if (!isObject(each) || (!isProxy(each) && !uses(index))) return each;
-      if (isFunction(each) && isContinuation(callback, index)) return each;
+      if (side === "argument" && isFunction(each) && isContinuation(callback, index)) return each;
       if (needsProxy(each, callback))
         return objects.observed(each, (!isProxy(each) && (each as Method).name) || "an argument", reason);
       objects.watch(each, reason);
       return each;
     });
+    // On the side "argument", a library's calls get no warning, so their work must still count as that of the fake.
     const asCallback = (code: () => unknown): unknown =>
-      host.watcher.inCallback(objects.isComplete, () => objects.on(side, code));
+      host.watcher.inCallback(objects.isComplete && side === "function", () => objects.on(side, code));
     const result = asCallback(() => run(inputs));
     // The code of a generator runs only when the fake advances it.
     if (isObject(result) && !isProxy(result) && /^(Async)?Generator$/.test(tagOf(result)))

@@ -21,6 +21,10 @@ export interface Host {
 /** Runs a callback that has been given to the destination with this name. */
 type Invoke = (name: string, callback: Method, self: unknown, given: unknown[]) => unknown;
 
+/** The methods that look a listener up. A new wrapper could never match it. */
+const REMOVAL =
+  /\b(off|remove|delete|un(subscribe|register|listen|watch|bind)|listenerCount)([A-Z]\w*)?\(\.\.\.\)$/;
+
 export class StoredCallbacks {
   hasWrapped = false;
   /** For each callback's source text, whether it must keep its identity. A scan is too slow to be repeated for each closure. */
@@ -34,12 +38,18 @@ export class StoredCallbacks {
   }
 
   /** Returns the value to give to the fake. An object of options keeps its identity, so its callbacks are replaced until the run ends. */
-  passed(value: unknown, to: Destination, depth: number = OPTIONS_DEPTH): unknown {
+  passed(
+    value: unknown,
+    to: Destination,
+    depth: number = OPTIONS_DEPTH,
+    seen: Set<object> = new Set(),
+  ): unknown {
     if (!isObject(value) || isProxy(value)) return value;
     if (isFunction(value)) return this.mayWrap(value, to) ? this.wrapperOf(value, to) : value;
-    if (depth === 0 || !isOptions(value)) return value;
+    if (depth === 0 || !isOptions(value) || seen.has(value)) return value;
+    seen.add(value);
     for (const [key, member] of Object.entries(Object.getOwnPropertyDescriptors(value))) {
-      const passed = this.passed(member.value, to, depth - 1);
+      const passed = this.passed(member.value, to, depth - 1, seen);
       if (isFunction(passed) && passed !== member.value)
         this.host.watcher.replacements.replace(value, key, "value", passed);
     }
@@ -63,12 +73,11 @@ export class StoredCallbacks {
     );
   }
 
-  /** A fake that already has the original could not match it with a wrapper, and neither could the body. */
-  private mayWrap(callback: Method, { roots }: Destination): boolean {
+  private mayWrap(callback: Method, { name, roots }: Destination): boolean {
     const { host, isShared } = this;
-    if (host.callbacks.isWatched(callback)) return true;
+    if (host.callbacks.watched(callback) !== callback) return true;
     if (isClass(callback) || host.isCallback(callback) || host.callbacks.isBypassed(callback)) return false;
-    if (!mayUseObjects(callback)) return false;
+    if (REMOVAL.test(name) || !mayUseObjects(callback)) return false;
     const source = sourceOf(callback);
     if (!isShared.has(source)) isShared.set(source, host.stored.locator.isShared(callback, roots));
     return !isShared.get(source);

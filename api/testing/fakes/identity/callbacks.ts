@@ -227,11 +227,12 @@ export class Callbacks {
     return entry.wrapper;
   }
 
-  isWatched(callback: Method): boolean {
-    return this.watching(callback) !== undefined;
+  /** Returns the wrapper that `forWatching` has made for a callback, and any other value as it is. */
+  watched<Value>(code: Value): Value | Method {
+    return this.watching(code as Method)?.wrapper ?? code;
   }
 
-  /** Returns the callback of a wrapper that only watches, and any other value as it is. */
+  /** Returns the callback of such a wrapper, and any other value as it is. */
   unwatched<Value>(code: Value): Value | Method {
     const entry = this.byWrapper.get(code);
     return entry !== undefined && entry.service === undefined ? entry.callback : code;

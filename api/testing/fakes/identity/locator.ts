@@ -12,6 +12,7 @@ import { marginAfter, memberOf, type Reach, reachOf, type View } from "./reach.t
 import { type References, referencesIn } from "./references.ts";
 import { replaceForGood } from "./replace.ts";
 import { rootsInResult, scopesOf, signalsIn } from "./roots.ts";
+import { Sharing } from "./sharing.ts";
 import type { Reader, TestMemory } from "./verdict.ts";
 
 /**
@@ -51,6 +52,7 @@ export class Locator {
   private readonly returned = new Set<unknown>();
   private body: object | undefined;
   private test: TestMemory = {};
+  private sharing: Sharing | undefined;
   private budget = 0;
   /** Whether the body has run without a scan, for lack of budget. */
   private hasSkipped = false;
@@ -158,11 +160,10 @@ export class Locator {
     return referencesIn(reachOf([...roots], new Set(), this.view, budget, ["run"]));
   }
 
-  /** Whether the body, or a fake with these roots, has a reference to a callback. */
-  isShared(callback: Method, roots: readonly unknown[]): boolean {
-    return [[this.body], [...roots]].some(
-      (each) => reachOf(each, new Set([callback]), this.view, BUDGETS.fromTest).found.size > 0,
-    );
+  /** See `Sharing.isShared`. */
+  isShared(listener: Method, roots: readonly unknown[]): boolean {
+    this.sharing ??= new Sharing(this.body, this.test.handlers!, this.view);
+    return this.sharing.isShared(listener, roots);
   }
 
   locateForBody(): void {

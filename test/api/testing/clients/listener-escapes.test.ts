@@ -1,8 +1,8 @@
 /** A fake gives its own objects to the listeners that functions have stored in it. A search warns about their asynchronous calls. */
 
-import { EventEmitter } from "node:events";
+import { EventEmitter, once } from "node:events";
 import { compileFunction } from "node:vm";
-import { checkEveryFault, external } from "bokisim/testing";
+import { checkEveryFault, external, workflow } from "bokisim/testing";
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { wait } from "./event-ways.ts";
@@ -294,6 +294,27 @@ const withListeners = (listeners) =>
     },
   }));
 
+const acknowledge = async (message) => await message.ack();
+
+test.each([
+  ["a function", (consume) => consume],
+  ["a workflow", (consume) => workflow((flow) => flow.step(consume))],
+])("a module's listener is watched if the body only calls %s that uses it", async (_, define) => {
+  const bus = external("bus", () =>
+    Object.assign(new EventEmitter(), {
+      async publish() {
+        this.emit(
+          "message",
+          SHAPES.literal(() => {}),
+        );
+      },
+    }),
+  );
+  const consume = define(() => Promise.race([once(bus.on("message", acknowledge), "idle"), bus.publish()]));
+  await checkEveryFault({ consume }, (cluster) => cluster.call("consume"), TWO_RUNS);
+  expect(subjects()).toEqual(["A call of ack(...)"]);
+});
+
 test("a set that all runs share keeps one original listener", async () => {
   const listeners = new Set();
   const bus = withListeners(listeners);
@@ -305,6 +326,62 @@ test("a set that all runs share keeps one original listener", async () => {
   const body = vi.fn((cluster) => cluster.call("f").then(() => expect(listeners.size).toBe(1)));
   expect(body).toHaveBeenCalledTimes((await checkEveryFault({ f }, body, TWO_RUNS)).runs);
   expect([...listeners]).toEqual([listener]);
+});
+
+test("a shared set that lies too deep for a scan keeps one listener", async () => {
+  const listeners = new Set();
+  let add = (listener) => void listeners.add(listener);
+  for (let depth = 0; depth < 100; depth++) {
+    const inner = add;
+    add = (listener) => inner(listener);
+  }
+  const bus = external("bus", () => ({ on: (listener) => add(listener), count: async () => listeners.size }));
+  const listener = (message) => message.text();
+  const f = () => bus.count(bus.on(listener));
+  await checkEveryFault({ f }, async (cluster) => expect(await cluster.call("f")).toBe(1), TWO_RUNS);
+});
+
+test("a synchronous event keeps its warning if a library makes the listener's call", async () => {
+  const settle = compileFunction("return (message) => void message.ack()", [], {
+    filename: "/app/node_modules/acks/index.js",
+  })();
+  const bus = external("bus", () =>
+    Object.assign(new EventEmitter(), {
+      async ping() {},
+      deliver() {
+        this.emit(
+          "message",
+          SHAPES.literal(() => {}),
+        );
+      },
+    }),
+  );
+  const f = () => bus.ping(bus.on("message", (message) => settle(message)).deliver());
+  await checkEveryFault({ f }, (cluster) => cluster.call("f"), TWO_RUNS);
+  expect(subjects()).toEqual([expect.stringMatching(/^The work that .*deliver/)]);
+});
+
+let slot = null;
+const [emitter, list] = [new EventEmitter(), []];
+
+/** Each subscribes through a fake that all runs share, unsubscribes without it, and counts the listeners. */
+test.each([
+  [
+    "an emitter",
+    (h) => void emitter.on("message", h),
+    (h) => emitter.off("message", h).listenerCount("message"),
+  ],
+  ["a list", (h) => void list.push(h), (h) => (list.includes(h) && list.pop() ? list.length : 1)],
+  ["a variable", (h) => void (slot ??= h), (h) => (slot === h ? Number((slot = null)) : 1)],
+])("a function can remove its listener directly from %s", async (_, on, remove) => {
+  const bus = external("bus", () => ({ on, async ping() {} }));
+  async function f() {
+    const listener = (message) => message.text();
+    await bus.ping(bus.on(listener));
+    return remove(listener);
+  }
+  const body = async (cluster) => expect(await cluster.call("f")).toBe(0);
+  await checkEveryFault({ f }, body, { faults: [], runs: 3 });
 });
 
 test("the body finds its own listener in a variable", async () => {
@@ -342,6 +419,13 @@ const HARMLESS = {
   "a list of an emitter's listeners": [
     () => ({ events: new EventEmitter() }),
     ({ events }) => events.on("message", idOf).listeners("message").includes(idOf),
+  ],
+  "the listeners of events.once": [
+    () => ({ events: new EventEmitter() }),
+    async ({ events }) => {
+      await Promise.all([once(events, "message"), events.emit("message")]);
+      return events.eventNames().length === 0;
+    },
   ],
   "an emitter that is read twice": [
     () => ({ events: new EventEmitter() }),

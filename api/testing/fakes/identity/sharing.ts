@@ -1,0 +1,71 @@
+/**
+ * Decides whether a synchronous method can get a wrapper for a listener. If a test fails to remove a wrapper from a fake that all runs
+ * share, that changes the later runs, and no repetition can correct it.
+ */
+
+import { EventEmitter } from "node:events";
+import { holdsListeners, isCollection, isFunction, isObject, type Method } from "../shapes.ts";
+import { lacksInspector } from "./inspector.ts";
+import { type Reach, reachOf, type View } from "./reach.ts";
+
+/** The work of one scan for a listener, which is nearly always close to its root. */
+const BUDGET = 3_000;
+
+/** Any two pieces of code can reach the internals of Node.js, which hold none of a fake's listeners. */
+const isOfPlatform = (value: object): boolean =>
+  value === process ||
+  (isFunction(value) &&
+    [EventEmitter.prototype, EventTarget.prototype].some((type) => Object.values(type).includes(value)));
+
+const isNodeEmitter = (value: unknown): boolean => isObject(value) && holdsListeners(value);
+
+const mayHoldListeners = (value: unknown): boolean =>
+  isCollection(value) || isNodeEmitter(value) || value instanceof EventTarget;
+
+export class Sharing {
+  private readonly body: unknown;
+  private readonly handlers: readonly unknown[];
+  private readonly view: View;
+  /** The scan from the test's functions, which is the same for all listeners. */
+  private functions: Reach | undefined;
+
+  constructor(body: unknown, handlers: readonly unknown[], view: View) {
+    this.body = body;
+    this.handlers = handlers;
+    this.view = { ...view, isClosed: (value) => view.isClosed(value) || isOfPlatform(value) };
+  }
+
+  /** Whether some code may compare a listener with the one that a fake stores. `roots` are the subscribing method and its object. */
+  isShared(listener: Method, roots: readonly unknown[]): boolean {
+    if (lacksInspector()) return true;
+    const fake = reachOf([...roots], new Set([listener]), this.view, BUDGET);
+    const functions = (this.functions ??= reachOf([...this.handlers], new Set(), this.view, Infinity, [
+      "run",
+    ]));
+    if (fake.found.size > 0 || this.isKnownToBody(listener) || hasDirectAccess(functions, fake, roots))
+      return true;
+    // A listener that outlives the run may already be in a part of the fake that the scan has not reached.
+    return !fake.isComplete && !roots.some(isNodeEmitter) && functions.visited.has(listener);
+  }
+
+  /** The scan stays out of the functions, whose names appear in the body's source, as in `cluster.call("consume")`. */
+  private isKnownToBody(listener: Method): boolean {
+    const isClosed = (value: object): boolean => this.view.isClosed(value) || this.handlers.includes(value);
+    return reachOf([this.body], new Set([listener]), { ...this.view, isClosed }, BUDGET).found.size > 0;
+  }
+}
+
+/** Whether the functions can use the place in which a fake may store a listener, without going through a stand-in. */
+function hasDirectAccess(functions: Reach, fake: Reach, roots: readonly unknown[]): boolean {
+  const objects = [
+    ...roots.filter((each) => isObject(each) && !isFunction(each)),
+    ...[...fake.visited].filter(mayHoldListeners),
+  ];
+  const emptyVariables = new Set(
+    fake.variables.flatMap(({ name, value }) => ((value ?? null) === null ? name : [])),
+  );
+  return (
+    objects.some((each) => functions.visited.has(each)) ||
+    functions.variables.some(({ name }) => emptyVariables.has(name))
+  );
+}
