@@ -6,6 +6,7 @@
 import { EventEmitter } from "node:events";
 import { holdsListeners, isCollection, isFunction, isObject, type Method } from "../shapes.ts";
 import { lacksInspector } from "./inspector.ts";
+import { piecesOf } from "./method-source.ts";
 import { type Reach, reachOf, type View } from "./reach.ts";
 
 /** The work of one scan for a listener, which is nearly always close to its root. */
@@ -16,6 +17,14 @@ const isOfPlatform = (value: object): boolean =>
   value === process ||
   (isFunction(value) &&
     [EventEmitter.prototype, EventTarget.prototype].some((type) => Object.values(type).includes(value)));
+
+/** The value of a variable that a closure cannot see. */
+const HIDDEN = Symbol();
+
+const hasParameter = (code: Method, name: string): boolean =>
+  piecesOf(code)
+    .parameters.split(",")
+    .some((each) => each.trim() === name);
 
 const isNodeEmitter = (value: unknown): boolean => isObject(value) && holdsListeners(value);
 
@@ -32,7 +41,13 @@ export class Sharing {
   constructor(body: unknown, handlers: readonly unknown[], view: View) {
     this.body = body;
     this.handlers = handlers;
-    this.view = { ...view, isClosed: (value) => view.isClosed(value) || isOfPlatform(value) };
+    this.view = {
+      ...view,
+      isClosed: (value) => view.isClosed(value) || isOfPlatform(value),
+      // In `on(handler)`, the parameter hides an outer variable of that name.
+      variable: (closure, name, value) =>
+        hasParameter(closure, name) ? HIDDEN : view.variable(closure, name, value),
+    };
   }
 
   /** Whether some code may compare a listener with the one that a fake stores. `roots` are the subscribing method and its object. */

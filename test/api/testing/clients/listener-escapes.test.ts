@@ -315,6 +315,21 @@ test.each([
   expect(subjects()).toEqual(["A call of ack(...)"]);
 });
 
+test("a listener is watched if it has the name of the method's parameter", async () => {
+  const listener = acknowledge;
+  const bus = external("bus", () => ({
+    on(listener) {
+      this.listener = listener;
+    },
+    async publish() {
+      await this.listener(SHAPES.literal(() => {}));
+    },
+  }));
+  const f = () => bus.publish(bus.on(listener));
+  await checkEveryFault({ f }, (cluster) => cluster.call("f"), TWO_RUNS);
+  expect(subjects()).toEqual(["A call of ack(...)"]);
+});
+
 test("a set that all runs share keeps one original listener", async () => {
   const listeners = new Set();
   const bus = withListeners(listeners);
