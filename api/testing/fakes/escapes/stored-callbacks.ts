@@ -21,7 +21,7 @@ export interface Host {
 /** Runs a callback that has been given to the destination with this name. */
 type Invoke = (name: string, callback: Method, self: unknown, given: unknown[]) => unknown;
 
-/** The methods that look a listener up. A new wrapper could never match it. */
+/** The methods that look a listener up. The fake probably has that listener, even if it lacked others with the same source text. */
 const REMOVAL =
   /\b(off|remove|delete|un(subscribe|register|listen|watch|bind)|listenerCount)([A-Z]\w*)?\(\.\.\.\)$/;
 
@@ -77,9 +77,11 @@ export class StoredCallbacks {
     const { host, isShared } = this;
     if (host.callbacks.watched(callback) !== callback) return true;
     if (isClass(callback) || host.isCallback(callback) || host.callbacks.isBypassed(callback)) return false;
-    if (REMOVAL.test(name) || !mayUseObjects(callback)) return false;
+    if (!mayUseObjects(callback)) return false;
     const source = sourceOf(callback);
-    if (!isShared.has(source)) isShared.set(source, host.stored.locator.isShared(callback, roots));
+    if (isShared.get(source)) return false;
+    if (!isShared.has(source) || REMOVAL.test(name))
+      isShared.set(source, host.stored.locator.isShared(callback, roots));
     return !isShared.get(source);
   }
 }

@@ -57,21 +57,26 @@ export class Sharing {
     const functions = (this.functions ??= reachOf([...this.handlers], new Set(), this.view, Infinity, [
       "run",
     ]));
-    if (fake.found.size > 0 || this.isKnownToBody(listener) || hasDirectAccess(functions, fake, roots))
+    if (
+      fake.found.size > 0 ||
+      this.mayBodyCompare(listener, fake, roots) ||
+      hasDirectAccess(functions, fake, roots)
+    )
       return true;
     // A listener that outlives the run may already be in a part of the fake that the scan has not reached.
     return !fake.isComplete && !roots.some(isNodeEmitter) && functions.visited.has(listener);
   }
 
   /** The scan stays out of the functions, whose names appear in the body's source, as in `cluster.call("consume")`. */
-  private isKnownToBody(listener: Method): boolean {
+  private mayBodyCompare(listener: Method, fake: Reach, roots: readonly unknown[]): boolean {
     const isClosed = (value: object): boolean => this.view.isClosed(value) || this.handlers.includes(value);
-    return reachOf([this.body], new Set([listener]), { ...this.view, isClosed }, BUDGET).found.size > 0;
+    const body = reachOf([this.body], new Set(), { ...this.view, isClosed }, BUDGET);
+    return body.visited.has(listener) && hasDirectAccess(body, fake, roots);
   }
 }
 
-/** Whether the functions can use the place in which a fake may store a listener, without going through a stand-in. */
-function hasDirectAccess(functions: Reach, fake: Reach, roots: readonly unknown[]): boolean {
+/** Whether the scanned code can use the place in which a fake may store a listener, without going through a stand-in. */
+function hasDirectAccess(code: Reach, fake: Reach, roots: readonly unknown[]): boolean {
   const objects = [
     ...roots.filter((each) => isObject(each) && !isFunction(each)),
     ...[...fake.visited].filter(mayHoldListeners),
@@ -80,7 +85,7 @@ function hasDirectAccess(functions: Reach, fake: Reach, roots: readonly unknown[
     fake.variables.flatMap(({ name, value }) => ((value ?? null) === null ? name : [])),
   );
   return (
-    objects.some((each) => functions.visited.has(each)) ||
-    functions.variables.some(({ name }) => emptyVariables.has(name))
+    objects.some((each) => code.visited.has(each)) ||
+    code.variables.some(({ name }) => emptyVariables.has(name))
   );
 }

@@ -38,6 +38,13 @@ const SHAPES = {
 /** Each has the members with which a fake offers the events of `source`, and the code with which a function subscribes. */
 const WAYS = {
   emitter: [(source) => ({ source }), (bus, listener) => bus.source.on("message", listener)],
+  "after a removal": [
+    (source) => ({
+      on: (listener) => void source.on("message", listener),
+      off: (listener) => void source.off("message", listener),
+    }),
+    (bus, listener) => bus.off(listener) ?? bus.on(listener),
+  ],
   once: [(source) => ({ source }), (bus, listener) => bus.source.once("message", listener)],
   method: [
     (source) => ({ subscribe: (listener) => void source.on("message", listener) }),
@@ -313,6 +320,25 @@ test.each([
   const consume = define(() => Promise.race([once(bus.on("message", acknowledge), "idle"), bus.publish()]));
   await checkEveryFault({ consume }, (cluster) => cluster.call("consume"), TWO_RUNS);
   expect(subjects()).toEqual(["A call of ack(...)"]);
+});
+
+test("a listener is watched if the body only checks its calls", async () => {
+  const listener = vi.fn(acknowledge);
+  const bus = external("bus", () => {
+    const listeners = [];
+    return {
+      on: vi.fn((each) => void listeners.push(each)),
+      publish: async () => await listeners[0](SHAPES.literal(() => {})),
+    };
+  });
+  const body = vi.fn(async (cluster) => {
+    await cluster.call("f");
+    expect(bus.on).toHaveBeenCalledWith(listener);
+    expect(listener).toHaveBeenCalled();
+  });
+  const { runs } = await checkEveryFault({ f: () => bus.publish(bus.on(listener)) }, body, TWO_RUNS);
+  expect(subjects()).toEqual(["A call of ack(...)"]);
+  expect(body).toHaveBeenCalledTimes(runs);
 });
 
 test("a listener is watched if it has the name of the method's parameter", async () => {
