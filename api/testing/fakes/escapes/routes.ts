@@ -126,10 +126,15 @@ export class Escapes {
     this.hasOwnWork.set(warning, isOwn || this.hasOwnWork.get(warning) === true);
   }
 
-  /** Watches the contents of the promises and iterators, and the listeners of the emitters, in a value that a function gets. */
+  /** Watches the contents of the promises, iterators and events, and the listeners of the emitters, in a value that a function gets. */
   noteShown(value: unknown, name: string): void {
     for (const each of objectsIn(value)) {
       this.objects.watchListeners(each, listenerReason(name));
+      if (each instanceof Event)
+        this.objects.watch(
+          each,
+          `its object comes from an Event of ${name}; return that object from an async method`,
+        );
       const isPromise = tagOf(each) === "Promise";
       if (!isPromise && !isContainer(each)) continue;
       const reason = isPromise

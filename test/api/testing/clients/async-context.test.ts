@@ -155,6 +155,12 @@ test("a value from outside the test causes no warning", async () => {
   expect(console.warn).not.toHaveBeenCalled();
 });
 
+test("a server that sets its own value causes no warning", async () => {
+  const orm = external("orm", createOrm);
+  expect(await resultOf(() => ofCaller.run("ann", () => orm.serve()))).toBe("server");
+  expect(console.warn).not.toHaveBeenCalled();
+});
+
 test("sharesAsyncContext must be true or false", () => {
   expect(() => external("orm", createOrm, { sharesAsyncContext: "yes" })).toThrow("must be true or false");
 });

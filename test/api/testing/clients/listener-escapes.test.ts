@@ -162,14 +162,15 @@ const programs = fc.record({
   shape: keyOf(SHAPES),
   use: fc.constantFrom("ack", "ack", "text", "own message"),
   fakeAcks: fc.boolean(),
+  awaitsEvent: fc.boolean(),
 });
 
 test("a warning names exactly those calls of a listener that reach a fake directly", { timeout: 0 }, () =>
   fc.assert(
-    fc.asyncProperty(programs, async ({ way, listener, trigger, shape, use, fakeAcks }) => {
+    fc.asyncProperty(programs, async ({ way, listener, trigger, shape, use, fakeAcks, awaitsEvent }) => {
       console.warn.mockClear();
       const [[membersFor, subscribe], { inFunction, inBody }] = [WAYS[way], TRIGGERS[trigger]];
-      let [isCalling, isDirect, uses] = [false, false, 0];
+      let [isCalling, isDirect, uses] = [false, false, []];
       const bus = external("bus", () => {
         const source = new EventEmitter();
         function deliver() {
@@ -184,33 +185,38 @@ test("a warning names exactly those calls of a listener that reach a fake direct
         return {
           ...membersFor(source),
           async ping() {},
+          onReady: (listener) => void source.once("ready", listener),
+          start: async () => void setTimeout(() => source.emit("ready"), 5),
           publish,
           deliver: () => void deliver(),
           publishLater: async () => void setTimeout(publish, 5),
         };
       });
       function useMessage(message) {
-        uses++;
         isCalling = true;
         const result = use === "own message" ? SHAPES[shape](() => {}).ack() : message[use]();
         isCalling = false;
+        uses.push(result);
         return result;
       }
       async function consume() {
         const kept = [];
+        // A function that awaits an event gets relays for all its listeners.
+        if (awaitsEvent) await Promise.all([new Promise((resolve) => bus.onReady(resolve)), bus.start()]);
         await subscribe(bus, LISTENERS[listener](useMessage, kept));
         await bus.ping();
         await inFunction?.(bus);
         await wait(100);
         for (const message of kept) await useMessage(message);
+        await Promise.all(uses);
       }
       async function body(cluster) {
-        [isDirect, uses] = [false, 0];
+        [isDirect, uses] = [false, []];
         const done = cluster.call("consume");
         await cluster.sleep("50ms");
         await inBody?.(cluster, bus);
         await done;
-        expect(uses).toBe(1);
+        expect(uses).toHaveLength(1);
       }
       await checkEveryFault({ consume, publish: () => bus.publish() }, body, TWO_RUNS);
       const named = subjects().filter((subject) => !subject.startsWith("The work that bus.deliver"));
@@ -307,8 +313,10 @@ test.each([
   ["a function", (consume) => consume],
   ["a workflow", (consume) => workflow((flow) => flow.step(consume))],
 ])("a module's listener is watched if the body only calls %s that uses it", async (_, define) => {
+  const errors = [];
   const bus = external("bus", () =>
     Object.assign(new EventEmitter(), {
+      errors,
       async publish() {
         this.emit(
           "message",
@@ -318,7 +326,11 @@ test.each([
     }),
   );
   const consume = define(() => Promise.race([once(bus.on("message", acknowledge), "idle"), bus.publish()]));
-  await checkEveryFault({ consume }, (cluster) => cluster.call("consume"), TWO_RUNS);
+  await checkEveryFault(
+    { consume },
+    (cluster) => cluster.call("consume").then(() => expect(errors).toEqual([])),
+    TWO_RUNS,
+  );
   expect(subjects()).toEqual(["A call of ack(...)"]);
 });
 
@@ -438,6 +450,19 @@ test("the body finds its own listener in a variable", async () => {
   expect(body).toHaveBeenCalledTimes((await checkEveryFault({ f }, body, TWO_RUNS)).runs);
 });
 
+test("the body can remove a function's listener", async () => {
+  const bus = external("bus", () => busFor(REGISTRIES["replaced array"]()));
+  const listener = (message) => message.text();
+  const body = vi.fn(async (cluster) => {
+    await cluster.call("f");
+    expect(bus.has(listener)).toBe(true);
+    bus.off(listener);
+    expect(await bus.publish()).toEqual([]);
+  });
+  const { runs } = await checkEveryFault({ f: () => bus.publish(bus.on(listener)) }, body, TWO_RUNS);
+  expect(body).toHaveBeenCalledTimes(runs);
+});
+
 test("options keep their identity, and get their callbacks back", async () => {
   const observers = new Set();
   const bus = external("bus", () => ({
@@ -454,6 +479,7 @@ test("options keep their identity, and get their callbacks back", async () => {
 });
 
 const idOf = (message) => message.id;
+const fieldsOf = ["id", "text"].map((key) => (message) => message[key]);
 
 /** Each has the members of a fake, and a correct function that returns true. */
 const HARMLESS = {
@@ -467,6 +493,24 @@ const HARMLESS = {
       await Promise.all([once(events, "message"), events.emit("message")]);
       return events.eventNames().length === 0;
     },
+  ],
+  "a listener that the fake removes": [
+    () => ({
+      events: new EventEmitter(),
+      async reset() {
+        this.events.off("message", idOf);
+      },
+    }),
+    async (bus) => {
+      const { events } = bus;
+      await bus.reset(void events.on("message", idOf));
+      return events.eventNames().length === 0;
+    },
+  ],
+  "the removal of a listener that the fake had first": [
+    () => ({ events: new EventEmitter().on("message", fieldsOf[0]) }),
+    ({ events }) =>
+      events.on("other", fieldsOf[1]).off("message", fieldsOf[0]).listenerCount("message") === 0,
   ],
   "an emitter that is read twice": [
     () => ({ events: new EventEmitter() }),
