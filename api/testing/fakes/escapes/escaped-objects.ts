@@ -146,7 +146,7 @@ export class EscapedObjects {
     // An async function deep inside an object is probably the fake's own hook, which no function of the test calls.
     if (depth >= DEPTH - 1 && isAsync(value))
       this.warn(`Any call of ${(value as Method).name || "an async function"}(...)`, reason);
-    this.watchListeners(value, reason);
+    this.watchListeners(value, "emitter", reason);
     if (isCollection(value))
       for (const each of Array.isArray(value) ? value : [...value.entries()].flat())
         this.watch(each, reason, depth - 1);
@@ -159,7 +159,7 @@ export class EscapedObjects {
   }
 
   /** Lets the run see the listeners that functions give to an emitter of Node.js, whose class must not change. */
-  watchListeners(value: object, reason: string): void {
+  watchListeners(value: object, name: string, reason: string): void {
     if (!(value instanceof EventEmitter || value instanceof EventTarget) || this.isKept(value)) return;
     // Reading a stream has its own warning.
     if (value instanceof Stream) return;
@@ -169,7 +169,7 @@ export class EscapedObjects {
       // Other code may remove a function's listener, as `events.once` does.
       const apply = (method: Method, self: unknown, given: unknown[]): unknown =>
         this.isInFunction
-          ? this.makeCall(key, method, self, given, reason)
+          ? this.makeCall(`${name}.${key}`, method, self, given, reason)
           : Reflect.apply(
               method,
               self,

@@ -129,7 +129,7 @@ export class Escapes {
   /** Watches the contents of the promises, iterators and events, and the listeners of the emitters, in a value that a function gets. */
   noteShown(value: unknown, name: string): void {
     for (const each of objectsIn(value)) {
-      this.objects.watchListeners(each, listenerReason(name));
+      this.objects.watchListeners(each, name, listenerReason(name));
       if (each instanceof Event)
         this.objects.watch(
           each,

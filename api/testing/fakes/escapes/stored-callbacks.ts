@@ -27,8 +27,8 @@ const REMOVAL =
 
 export class StoredCallbacks {
   hasWrapped = false;
-  /** For each callback's source text, whether it must keep its identity. A scan is too slow to be repeated for each closure. */
-  private readonly isShared = new Map<string, boolean>();
+  /** For an object's name and a callback's source text, whether that object must get the original. A scan is too slow to be repeated for each closure. */
+  private readonly shared = new Map<string, boolean>();
   private readonly host: Host;
   private readonly invoke: Invoke;
 
@@ -73,15 +73,21 @@ export class StoredCallbacks {
     );
   }
 
-  private mayWrap(callback: Method, { name, roots }: Destination): boolean {
-    const { host, isShared } = this;
-    if (host.callbacks.watched(callback) !== callback) return true;
-    if (isClass(callback) || host.isCallback(callback) || host.callbacks.isBypassed(callback)) return false;
-    if (!mayUseObjects(callback)) return false;
-    const source = sourceOf(callback);
-    if (isShared.get(source)) return false;
-    if (!isShared.has(source) || REMOVAL.test(name))
-      isShared.set(source, host.stored.locator.isShared(callback, roots));
-    return !isShared.get(source);
+  private mayWrap(callback: Method, to: Destination): boolean {
+    const { callbacks } = this.host;
+    const isWatched = callbacks.watched(callback) !== callback;
+    const isKept = isClass(callback) || this.host.isCallback(callback) || callbacks.isBypassed(callback);
+    if (!isWatched && (isKept || !mayUseObjects(callback))) return false;
+    const mayWrap = !this.isShared(callback, to, !isWatched && REMOVAL.test(to.name));
+    if (isWatched && !mayWrap) callbacks.noteOriginal(callback);
+    return mayWrap;
+  }
+
+  private isShared(callback: Method, { name, roots }: Destination, scansAgain: boolean): boolean {
+    // All methods of one object must agree.
+    const key = `${name.replace(/\.[\w$]+\(\.\.\.\)$/, "")} ${sourceOf(callback)}`;
+    if (!this.shared.has(key) || (scansAgain && !this.shared.get(key)))
+      this.shared.set(key, this.host.stored.locator.isShared(callback, roots));
+    return this.shared.get(key)!;
   }
 }

@@ -136,6 +136,8 @@ export class Callbacks {
   private readonly byWrapper = new Map<unknown, Entry>();
   /** For each callback, the services that have got it as it is. */
   private readonly originals = new Map<Method, Set<string>>();
+  /** The callbacks that one fake has got as they are, and another in a wrapper that only watches. */
+  private readonly inBothForms = new Set<Method>();
   private readonly runningCall: () => unknown;
 
   constructor(runningCall: () => unknown) {
@@ -183,7 +185,9 @@ export class Callbacks {
     if (activation !== undefined) this.given.add(callback);
     const entries = this.entriesOf(callback, service);
     const own = entries.find((each) => ownerOf(each) === activation);
-    return (own ?? (onlyStores ? entries[0] : undefined) ?? this.watching(callback))?.wrapper ?? callback;
+    const watching =
+      activation === undefined && !this.inBothForms.has(callback) ? this.watching(callback) : undefined;
+    return (own ?? (onlyStores ? entries[0] : undefined) ?? watching)?.wrapper ?? callback;
   }
 
   /** Returns what a method gets if it will not wait for the callback. */
@@ -225,6 +229,11 @@ export class Callbacks {
       this.register(callback, invoke, { service: undefined, use: newUse(callback, to.name) });
     for (const root of to.roots) entry.roots.add(root);
     return entry.wrapper;
+  }
+
+  /** Notes that a fake has got the original of a callback for which `forWatching` has made a wrapper. */
+  noteOriginal(callback: Method): void {
+    this.inBothForms.add(callback);
   }
 
   /** Returns the wrapper that `forWatching` has made for a callback, and any other value as it is. */

@@ -54,17 +54,12 @@ export class Sharing {
   isShared(listener: Method, roots: readonly unknown[]): boolean {
     if (lacksInspector()) return true;
     const fake = reachOf([...roots], new Set([listener]), this.view, BUDGET);
-    const functions = (this.functions ??= reachOf([...this.handlers], new Set(), this.view, Infinity, [
-      "run",
-    ]));
-    if (
-      fake.found.size > 0 ||
-      this.mayBodyCompare(listener, fake, roots) ||
-      hasDirectAccess(functions, fake, roots)
-    )
-      return true;
+    if (fake.found.size > 0 || this.mayBodyCompare(listener, fake, roots)) return true;
+    // A workflow keeps its code in the field `run`.
+    this.functions ??= reachOf([...this.handlers], new Set(), this.view, Infinity, ["run"]);
+    if (hasDirectAccess(this.functions, fake, roots)) return true;
     // A listener that outlives the run may already be in a part of the fake that the scan has not reached.
-    return !fake.isComplete && !roots.some(isNodeEmitter) && functions.visited.has(listener);
+    return !fake.isComplete && !roots.some(isNodeEmitter) && this.functions.visited.has(listener);
   }
 
   /** The scan stays out of the functions, whose names appear in the body's source, as in `cluster.call("consume")`. */

@@ -328,7 +328,7 @@ test.each([
   const consume = define(() => Promise.race([once(bus.on("message", acknowledge), "idle"), bus.publish()]));
   await checkEveryFault(
     { consume },
-    (cluster) => cluster.call("consume").then(() => expect(errors).toEqual([])),
+    (cluster) => cluster.call("consume").then(() => errors.length === 0 || Promise.reject(errors[0])),
     TWO_RUNS,
   );
   expect(subjects()).toEqual(["A call of ack(...)"]);
@@ -437,6 +437,19 @@ test.each([
   await checkEveryFault({ f }, body, { faults: [], runs: 3 });
 });
 
+test("one listener can go to a new fake and to one that a function uses directly", async () => {
+  const listeners = new Set();
+  const [fresh, shared] = [external("fresh", () => busFor(REGISTRIES.set())), withListeners(listeners)];
+  async function f() {
+    const listener = (message) => message.text();
+    await fresh.publish(fresh.on(listener));
+    await shared.publish(shared.on(listener));
+    listeners.delete(listener);
+    return listeners.size;
+  }
+  await checkEveryFault({ f }, async (cluster) => expect(await cluster.call("f")).toBe(0), TWO_RUNS);
+});
+
 test("the body finds its own listener in a variable", async () => {
   let stored = null;
   const bus = external("bus", () => ({ on: (listener) => void (stored = listener), async ping() {} }));
@@ -451,7 +464,14 @@ test("the body finds its own listener in a variable", async () => {
 });
 
 test("the body can remove a function's listener", async () => {
-  const bus = external("bus", () => busFor(REGISTRIES["replaced array"]()));
+  const bus = external("bus", () => {
+    let stored = null;
+    return busFor({
+      on: (given) => void (stored = given),
+      off: (given) => void (stored === given && (stored = null)),
+      list: () => (stored ? [stored] : []),
+    });
+  });
   const listener = (message) => message.text();
   const body = vi.fn(async (cluster) => {
     await cluster.call("f");
