@@ -326,11 +326,11 @@ test.each([
     }),
   );
   const consume = define(() => Promise.race([once(bus.on("message", acknowledge), "idle"), bus.publish()]));
-  await checkEveryFault(
-    { consume },
-    (cluster) => cluster.call("consume").then(() => errors.length === 0 || Promise.reject(errors[0])),
-    TWO_RUNS,
-  );
+  const body = (cluster) =>
+    cluster.call("consume").then(() => errors.length === 0 || Promise.reject(errors[0]));
+  // V8 shows a scan only the variables that some closure uses.
+  const search = () => checkEveryFault({ consume }, body, TWO_RUNS);
+  await search();
   expect(subjects()).toEqual(["A call of ack(...)"]);
 });
 
@@ -529,8 +529,11 @@ const HARMLESS = {
   ],
   "the removal of a listener that the fake had first": [
     () => ({ events: new EventEmitter().on("message", fieldsOf[0]) }),
-    ({ events }) =>
-      events.on("other", fieldsOf[1]).off("message", fieldsOf[0]).listenerCount("message") === 0,
+    ({ events }) => {
+      events.on("other", fieldsOf[1]);
+      events.off("message", fieldsOf[0]);
+      return events.listenerCount("message") === 0;
+    },
   ],
   "an emitter that is read twice": [
     () => ({ events: new EventEmitter() }),
