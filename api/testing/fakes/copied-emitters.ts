@@ -45,7 +45,7 @@ export class CopiedEmitters {
   /** Set during a forwarded subscription, because an emitter's `once` calls its `on`, which must not be forwarded too. */
   private isForwarding = false;
 
-  /** `onListener` gets each listener that moves from a copy's property, such as `onmessage`, to the fake's object, and returns the value to store there. */
+  /** `onListener` gets each listener that moves from a copy's property, such as `onmessage`, and returns the value for the fake's object. */
   constructor(watcher: Watcher, onListener: CopiedEmitters["onListener"]) {
     this.watcher = watcher;
     this.onListener = onListener;

@@ -10,17 +10,21 @@ import type { TestDeployment } from "../deployment.ts";
 export const PROMISES = "functions await stored promises";
 export const LISTENERS = "functions await events";
 export const STREAMS = "functions await streams";
+/** Lets `LISTENERS` apply to the callbacks of constructors. Only a stuck function needs this, so released replays keep their operations. */
+export const CONSTRUCTORS = "functions await the callbacks of constructors";
 /** Stops further trials for late or lost events: the test passes without a remedy, and one has failed it or had no effect. */
 export const KEEPS_DELAYS = "functions keep their delays";
 /** A listener that gets its events in its function, even if that function's own call invokes it. */
 export type WakingListener = `${string} wakes its function`;
-type Remedy = typeof PROMISES | typeof STREAMS | typeof LISTENERS | WakingListener;
+type Remedy = typeof PROMISES | typeof STREAMS | typeof LISTENERS | typeof CONSTRUCTORS | WakingListener;
 
 export class Remedies {
   /** Whether a function was stuck, or may have continued on the wrong event loop. */
   areNeeded = false;
   /** Whether a relay has passed an event to a function. */
   hasEvents = false;
+  /** Whether a function has given a constructor an object, which may be or hold a callback. */
+  hasConstructed = false;
   /** The promises that relays have returned. Their listeners run inside a function and get faults, so they need no warning. */
   readonly deliveries: WeakSet<object> = new WeakSet();
   private readonly learnt: TestDeployment["learnt"];

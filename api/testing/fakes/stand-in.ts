@@ -32,6 +32,7 @@ import {
   watched,
   watchedForBody,
 } from "./parts.ts";
+import { CONSTRUCTORS } from "./remedies.ts";
 import type { AnyFunction } from "./running-code.ts";
 import {
   currentServices,
@@ -88,11 +89,11 @@ export function standIn(
     {
       apply: (_, __, given) => callStandIn(part, given),
       construct(_, given, subclass) {
-        // `callMethod` must not see the arguments, because released tests give a constructor its callbacks without relays.
+        const inputs = forConstructor(part, given);
         const create = (): unknown =>
           Reflect.construct(
             current() as Method,
-            given.map((each) => asStored(each, `new ${part.name}(...)`, current())),
+            inputs.map((each) => asStored(each, `new ${part.name}(...)`, current())),
             subclass === proxy ? (current() as Method) : subclass,
           );
         return callMethod({ ...part, current: () => create }, []) as object;
@@ -329,6 +330,12 @@ function withListeners(part: Part, given: unknown): unknown {
   return withRelays(given, part.service, activation, services, (value) =>
     received(argumentOf(part), value, services),
   );
+}
+
+function forConstructor(part: Part, given: unknown[]): unknown[] {
+  const remedies = runningActivation() && currentServices()?.remedies;
+  if (remedies && given.some(isObject)) remedies.hasConstructed = true;
+  return remedies?.has(CONSTRUCTORS) ? given.map((each) => withListeners(part, each)) : given;
 }
 
 /** Returns a value that a function gives to a constructor or a property. A run that watches for escapes wraps its callbacks. */

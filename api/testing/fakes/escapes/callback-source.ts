@@ -1,4 +1,4 @@
-/** Predicts from a callback's source which of a fake's objects it may use. A test could notice that one is watched, so the others are not. */
+/** Predicts from a callback's source which arguments it may use. Only those are watched, because a test can notice watching. */
 
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
 import { namesIn, piecesOf } from "../identity/method-source.ts";

@@ -90,7 +90,7 @@ const needsProxy = (value: unknown, callback: Method): value is object =>
     (isFunction(value) && (isAsync(value) || Object.keys(value).length > 0 || callsParameter(callback))));
 
 const listenerReason = (name: string): string =>
-  `its object went to a listener that was given to ${name}; let the function await that object, and then make the call`;
+  `its object went to a listener that was given to ${name}; ${name.startsWith("new ") ? "return that object from an async method" : "let the function await that object, and then make the call"}`;
 
 export class Escapes {
   readonly objects: EscapedObjects;

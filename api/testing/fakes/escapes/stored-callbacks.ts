@@ -27,7 +27,7 @@ const REMOVAL =
 
 export class StoredCallbacks {
   hasWrapped = false;
-  /** For an object's name and a callback's source text, whether that object must get the original. A scan is too slow to be repeated for each closure. */
+  /** For an object's name and a callback's source text, whether that object must get the original. Scans are slow. */
   private readonly shared = new Map<string, boolean>();
   private readonly host: Host;
   private readonly invoke: Invoke;

@@ -653,3 +653,38 @@ test("a search finds a double charge once the function follows the warning", asy
   }
   await expect(checkEveryFault({ f: inFunction }, body, { faults: ["timeout"] })).rejects.toThrow("charges");
 });
+
+test.each([
+  ["an argument", (resolve) => resolve],
+  ["an option", (resolve) => ({ process: resolve })],
+])("a function can await a constructor's callback in %s, and then gets faults", async (_, argumentFor) => {
+  const queue = external("queue", () => {
+    const [source, charges] = [new EventEmitter(), []];
+    return {
+      charges,
+      Worker: class {
+        constructor(given) {
+          source.on("job", given.process ?? given);
+        }
+      },
+      add: async () =>
+        void setTimeout(() => source.emit("job", { charge: async () => void charges.push(1) }), 5),
+    };
+  });
+  async function f() {
+    const [job] = await Promise.all([
+      new Promise((resolve) => new queue.Worker(argumentFor(resolve))),
+      queue.add(),
+    ]);
+    await job.charge().catch(() => job.charge());
+  }
+  async function body(cluster) {
+    await Promise.allSettled([cluster.call("f")]);
+    await cluster.settle();
+    expect(queue.charges.length, "charges").toBeLessThan(2);
+  }
+  await checkEveryFault({ f }, body, { faults: [] });
+  const { message } = await checkEveryFault({ f }, body, { faults: ["timeout"] }).catch((error) => error);
+  const [, replay] = /replay: "(.*)"/.exec(message);
+  await expect(checkEveryFault({ f }, body, { replay })).rejects.toThrow("charges");
+});
