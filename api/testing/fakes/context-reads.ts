@@ -32,7 +32,7 @@ function warningFor({ name, service, sharesAsyncContext }: Reader): string {
 }
 
 export class ContextReads {
-  /** For each service, a warning about its first such read. */
+  /** For each service, a warning about the first read that has missed a caller's value. */
   readonly warnings: Map<string, string> = new Map();
   private readonly calls = new WeakMap<object, Call>();
   private readonly replacements: Replacements;
@@ -66,7 +66,7 @@ export class ContextReads {
     const [value, ofCaller] = [read(), call.inCaller(read)];
     if (ofCaller === undefined || Object.is(ofCaller, value)) return;
     if (!Object.is(call.start.runInAsyncScope(read), value)) return;
-    // The method `run` reads the value that it is about to replace.
+    // `AsyncLocalStorage.run` reads the value that it is about to replace, which is not a use of that value.
     if (runningFrames(1, trap).some((frame) => fileOf(frame).startsWith("node:"))) return;
     this.warnings.set(call.reader.service, warningFor(call.reader));
   }

@@ -33,3 +33,14 @@ export const isContinuation = (callback: Method, index: number): boolean =>
     .parameters.replace(/[{[].*[}\]]/s, "")
     .split(",")
     [index]?.trim() === "next";
+
+/** Returns the fields that a callback names on an argument, or undefined if the callback may use that argument in another way. */
+export function fieldsUsedBy(callback: Method, index: number): string[] | undefined {
+  const { parameters, body } = piecesOf(callback);
+  const name = /^[\w\s,]+$/.test(parameters) && parameters.split(",")[index]?.trim();
+  if (!name || /\barguments\b/.test(body)) return undefined;
+  const fields = [...body.matchAll(new RegExp(`\\b${name}\\b(?:\\.([\\w$]+))?`, "g"))].map(
+    ([, field]) => field,
+  );
+  return fields.every((field) => field !== undefined) ? fields : undefined;
+}

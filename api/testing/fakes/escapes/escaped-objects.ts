@@ -262,7 +262,7 @@ export class EscapedObjects {
     const { result, startsOwnWork } = this.host.watcher.call(() =>
       this.makeCall(name, method, self, given.map(unwrapped), reason),
     );
-    // A new response only starts the stream of its body.
+    // Creating a `Response` starts the stream of its body, which is not a request to the fake.
     const isAsynchronous = (startsOwnWork && tagOf(result) !== "Response") || isThenable(result);
     if (isAsynchronous) this.warn(`A call of ${name}(...)`, reason);
     // One warning is enough for all the methods of a query builder.

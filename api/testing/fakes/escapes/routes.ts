@@ -22,7 +22,7 @@ import {
   recordedBy,
   tagOf,
 } from "../shapes.ts";
-import { isContinuation, type Position, usesOf } from "./callback-source.ts";
+import { fieldsUsedBy, isContinuation, type Position, usesOf } from "./callback-source.ts";
 import {
   EscapedObjects,
   isContainer,
@@ -88,6 +88,18 @@ const needsProxy = (value: unknown, callback: Method): value is object =>
   isObject(value) &&
   (isProxy(value) ||
     (isFunction(value) && (isAsync(value) || Object.keys(value).length > 0 || callsParameter(callback))));
+
+/** A frozen object gets a warning for each async method, so only its data is watched if the callback reads nothing else. */
+function usedPartsOf(argument: object, callback: Method, index: number): unknown[] {
+  const fields = isProxy(argument) || !Object.isFrozen(argument) ? undefined : fieldsUsedBy(callback, index);
+  const members = fields?.map((key) => Reflect.getOwnPropertyDescriptor(argument, key));
+  const isData = members?.every((each) => each !== undefined && "value" in each && !isFunction(each.value));
+  return isData ? members!.map((each) => each!.value) : [argument];
+}
+
+/** Whether a method's name suggests that a fake calls it for an event. */
+const isHandlerName = (key: PropertyKey): boolean =>
+  OBSERVER_METHODS.includes(key) || /^(on[A-Z]|onmessage$|handle|process)/.test(String(key));
 
 const listenerReason = (name: string): string =>
   `its object went to a listener that was given to ${name}; ${name.startsWith("new ") ? "return that object from an async method" : "let the function await that object, and then make the call"}`;
@@ -249,7 +261,7 @@ export class Escapes {
         ? this.invoke({ callback, self, given, reason, side: "argument" })
         : Reflect.apply(callback, self, given);
     for (const { holder, key, value } of membersOf(input as object)) {
-      const isHandler = isAsync(value) || (isFunction(value) && OBSERVER_METHODS.includes(key));
+      const isHandler = isAsync(value) || (isFunction(value) && !isClass(value) && isHandlerName(key));
       if (!isHandler || isProxy(value) || host.isCallback(value) || isOfNode(holder)) continue;
       objects.steps++;
       host.watcher.replacements.replace(holder, key, "value", new Proxy(value, { apply }));
@@ -269,10 +281,10 @@ export class Escapes {
       if (side === "argument" && isFunction(each) && isContinuation(callback, index)) return each;
       if (needsProxy(each, callback))
         return objects.observed(each, (!isProxy(each) && (each as Method).name) || "an argument", reason);
-      objects.watch(each, reason);
+      for (const part of usedPartsOf(each, callback, index)) objects.watch(part, reason);
       return each;
     });
-    // On the side "argument", a library's calls get no warning, so their work must still count as that of the fake.
+    // A library's calls for a listener get no warning of their own, so the fake's method must keep its warning about their work.
     const asCallback = (code: () => unknown): unknown =>
       host.watcher.inCallback(objects.isComplete && side === "function", () => objects.on(side, code));
     const result = asCallback(() => run(inputs));

@@ -84,7 +84,7 @@ export class StoredCallbacks {
   }
 
   private isShared(callback: Method, { name, roots }: Destination, scansAgain: boolean): boolean {
-    // All methods of one object must agree.
+    // The key omits the method's name, because `off` must get a listener in the same form as `on`.
     const key = `${name.replace(/\.[\w$]+\(\.\.\.\)$/, "")} ${sourceOf(callback)}`;
     if (!this.shared.has(key) || (scansAgain && !this.shared.get(key)))
       this.shared.set(key, this.host.stored.locator.isShared(callback, roots));

@@ -241,7 +241,7 @@ export class Callbacks {
     return this.watching(code as Method)?.wrapper ?? code;
   }
 
-  /** Returns the callback of such a wrapper, and any other value as it is. */
+  /** Returns the callback of a wrapper that `forWatching` has made, and any other value as it is. */
   unwatched<Value>(code: Value): Value | Method {
     const entry = this.byWrapper.get(code);
     return entry !== undefined && entry.service === undefined ? entry.callback : code;

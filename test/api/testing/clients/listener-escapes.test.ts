@@ -119,6 +119,17 @@ const WAYS = {
         })(),
       ),
   ],
+  "instance of a handler": [
+    (source) => ({ route: (handler) => void source.on("message", (message) => handler.onMessage(message)) }),
+    (bus, listener) =>
+      bus.route(
+        new (class {
+          onMessage(message) {
+            return listener(message);
+          }
+        })(),
+      ),
+  ],
   EventTarget: [
     (source) => {
       const target = new EventTarget();
@@ -366,6 +377,24 @@ test("a listener is watched if it has the name of the method's parameter", async
   const f = () => bus.publish(bus.on(listener));
   await checkEveryFault({ f }, (cluster) => cluster.call("f"), TWO_RUNS);
   expect(subjects()).toEqual(["A call of ack(...)"]);
+});
+
+test.each([
+  ["reads its data", (message) => message.id, []],
+  ["calls its method", (message) => message.id && message.ack(), ["Any call of ack(...)"]],
+  ["passes it on", (message) => acknowledge(message), ["Any call of ack(...)"]],
+  ["calls a method of its data", (message) => message.reply.ack(), ["A call of ack(...)"]],
+])("a frozen message gets the right warnings if its listener %s", async (_, listener, expected) => {
+  const bus = external("bus", () =>
+    Object.assign(new EventEmitter(), {
+      async publish() {
+        this.emit("message", Object.freeze({ id: 1, reply: new Message(() => {}), async ack() {} }));
+      },
+    }),
+  );
+  const f = () => bus.publish(void bus.on("message", listener));
+  await checkEveryFault({ f }, (cluster) => cluster.call("f"), TWO_RUNS);
+  expect(subjects()).toEqual(expected);
 });
 
 test("a set that all runs share keeps one original listener", async () => {
