@@ -103,15 +103,17 @@ export function* runFlow(
     queueOf().add(start),
   );
   const transaction: Flow["transaction"] = (inner) =>
-    flow.transaction(async () => {
-      if (typeof inner !== "function") throw userCodeError("flow.transaction(...) needs an async function");
-      const queue = new StepQueue(scope);
-      try {
-        return await scope.withLocal(queue, inner);
-      } finally {
-        await queue.close();
-      }
-    });
+    flow.transaction(
+      scope.bound(async () => {
+        if (typeof inner !== "function") throw userCodeError("flow.transaction(...) needs an async function");
+        const queue = new StepQueue(scope);
+        try {
+          return await scope.withLocal(queue, inner);
+        } finally {
+          await queue.close();
+        }
+      }),
+    );
   async function runCode<Value>(code: () => Value): Promise<Awaited<Value>> {
     try {
       return await scope.withLocal(IN_CODE, code);
@@ -122,7 +124,7 @@ export function* runFlow(
   }
   // A promise gets the message that a step needs a function, and not the advice to await it.
   const step: FlowWithStep["step"] = (code) =>
-    flow.step(typeof code === "function" ? () => runCode(code) : (String(code) as never));
+    flow.step(typeof code === "function" ? scope.bound(() => runCode(code)) : (String(code) as never));
   try {
     return yield* body({ ...flow, transaction, step });
   } finally {

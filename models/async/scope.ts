@@ -19,6 +19,8 @@ export interface Sandbox {
   run(scope: Scope, callback: () => void): void;
   /** Called after each `run`, when no scope is running. */
   afterRun(): void;
+  /** Returns a function that runs code with the values that the user's `AsyncLocalStorage` objects have now. */
+  captureContext(scope: Scope): <Value>(code: () => Value) => Value;
   /** An `AsyncLocalStorage`. */
   readonly storage: { run<Value>(local: unknown, code: () => Value): Value; getStore(): unknown };
 }
@@ -141,6 +143,12 @@ export class Scope {
   /** Runs async code in which `local` returns a value, also after an `await` and in timers. */
   withLocal<Value>(local: unknown, code: () => Value): Value {
     return sandbox!.storage.run(local, code);
+  }
+
+  /** Returns a function that runs `code` with the caller's current `AsyncLocalStorage` values. */
+  bound<Value>(code: () => Value): () => Value {
+    const inCaller = sandbox!.captureContext(this);
+    return () => inCaller(code);
   }
 
   local(): unknown {

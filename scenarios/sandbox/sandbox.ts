@@ -12,6 +12,7 @@ import timerPromises, * as timerPromiseBindings from "node:timers/promises";
 import { format } from "node:util";
 import { knownFunctions } from "../../models/applications/program-registry.ts";
 import { runningScope, useSandbox } from "../../models/async/scope.ts";
+import { withUserContext } from "./async-context.ts";
 import { drainMicrotasks, inTask } from "./microtasks.ts";
 import { runCallback, watchForMistakes } from "./mistakes.ts";
 import { type AnyFunction, type Builtin, Patches } from "./patches.ts";
@@ -46,6 +47,10 @@ export function inSandbox<Value>(code: () => Value): Promise<Value> {
           drainMicrotasks();
         },
         afterRun: flushConsole,
+        captureContext(scope) {
+          const inCaller = AsyncLocalStorage.snapshot();
+          return (inner) => withUserContext(inCaller, scope, inner);
+        },
         storage,
       });
       return code();

@@ -4,8 +4,8 @@
  */
 
 import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
+import { type InContext, OwnStorage } from "../../../scenarios/sandbox/async-context.ts";
 import { isSandboxStorage } from "../../../scenarios/sandbox/sandbox.ts";
-import { type InContext, OwnStorage } from "./async-context.ts";
 import type { Replacements } from "./replacements.ts";
 import { type AnyFunction, fileOf, runningFrames } from "./running-code.ts";
 import type { Method } from "./shapes.ts";

@@ -6,9 +6,9 @@
 import type { Scope } from "../../../models/async/scope.ts";
 import { Timers } from "../../../models/async/timers.ts";
 import { tracedCall } from "../../../models/system/operations/trace.ts";
+import { OwnStorage } from "../../../scenarios/sandbox/async-context.ts";
 import type { Heir } from "../../../scenarios/sandbox/simulated-timers.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
-import { OwnStorage } from "./async-context.ts";
 
 /** A function that has not ended is taken to be paused if its timer is this late. */
 const PAUSED_NANOS: Nanos = SECOND;

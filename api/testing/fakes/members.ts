@@ -4,7 +4,7 @@
  */
 
 import { runningActivation } from "../../../models/async/activation.ts";
-import { OwnStorage } from "./async-context.ts";
+import { OwnStorage } from "../../../scenarios/sandbox/async-context.ts";
 import { isObject, type Method, membersOf } from "./shapes.ts";
 
 /** The function with which a stand-in looks its member up. */

@@ -23,9 +23,9 @@ import {
   tracedCall,
 } from "../../../models/system/operations/trace.ts";
 import { captureSite, type Site } from "../../../models/system/user-code/source-line.ts";
+import { type InContext, withUserContext } from "../../../scenarios/sandbox/async-context.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import { type InContext, withUserContext } from "./async-context.ts";
 import type { PendingOperation } from "./call-order.ts";
 import { isDeclared } from "./connections.ts";
 import { FilledArguments, type Sent } from "./filled-arguments.ts";

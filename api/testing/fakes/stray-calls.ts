@@ -5,7 +5,7 @@
 
 import { createHook, executionAsyncResource } from "node:async_hooks";
 import { isOfUser } from "../../../models/system/user-code/source-line.ts";
-import { OwnStorage } from "./async-context.ts";
+import { OwnStorage } from "../../../scenarios/sandbox/async-context.ts";
 import { sourceOf } from "./identity/method-source.ts";
 import { type FrameTest, fileOf, framesOf, runningFrames } from "./running-code.ts";
 import { implementationOf, type Method } from "./shapes.ts";

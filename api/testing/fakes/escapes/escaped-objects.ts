@@ -10,8 +10,8 @@ import { Stream } from "node:stream";
 import { runningActivation } from "../../../../models/async/activation.ts";
 import { handles } from "../../../../models/system/operations/show-value.ts";
 import { isOfUser, isOutside } from "../../../../models/system/user-code/source-line.ts";
+import { OwnStorage } from "../../../../scenarios/sandbox/async-context.ts";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
-import { OwnStorage } from "../async-context.ts";
 import type { Callbacks } from "../identity/callbacks.ts";
 import { fileOf, runningFrames } from "../running-code.ts";
 import {

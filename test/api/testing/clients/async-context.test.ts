@@ -161,6 +161,17 @@ test("a server that sets its own value causes no warning", async () => {
   expect(console.warn).not.toHaveBeenCalled();
 });
 
+test("a workflow's steps and transactions have their caller's values", async () => {
+  const orm = external("orm", createOrm, { sharesAsyncContext: true });
+  const read = (flow) => flow.step(async () => [ofCaller.getStore(), await orm.tenant()].join());
+  const f = workflow(async (flow) => [
+    ...(await Promise.all(["ann", "bob"].map((name) => ofCaller.run(name, () => read(flow))))),
+    await ofCaller.run("eve", () => flow.transaction(async () => await read(flow))),
+    await read(flow),
+  ]);
+  expect(await resultOf(f)).toEqual(["ann,ann", "bob,bob", "eve,eve", ","]);
+});
+
 test("sharesAsyncContext must be true or false", () => {
   expect(() => external("orm", createOrm, { sharesAsyncContext: "yes" })).toThrow("must be true or false");
 });

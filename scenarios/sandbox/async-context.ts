@@ -4,7 +4,7 @@
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import type { Scope } from "../../../models/async/scope.ts";
+import type { Scope } from "../../models/async/scope.ts";
 
 /** Runs code with the values that every `AsyncLocalStorage` had at an earlier time. */
 export type InContext = <Value>(code: () => Value) => Value;
