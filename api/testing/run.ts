@@ -182,6 +182,8 @@ function attempt(
   services.returned.test = deployment;
   services.stored.locator.begin(body, deployment, followsSearch);
   const scope = new Scope("the test", () => streamFor(schedule.seed, "test"));
+  // The body may set up a value for its functions, as a hook of the test runner can.
+  scope.sharesContext = true;
   let end: Ending;
   let omission: string | undefined;
   let interruptedFake = true;

@@ -93,6 +93,8 @@ export class Scope {
   readonly who: string;
   readonly timers: Timers = new Timers();
   nowNanos: Nanos = 0;
+  /** Whether other scopes see the values that this code sets with `AsyncLocalStorage.enterWith` before its first `await`. */
+  sharesContext = false;
   /** Set when the code has ended. Callbacks that are still pending never run. */
   isOver = false;
   /** Whether a race, a timer or an error may have made the code stop waiting for an operation on purpose. */

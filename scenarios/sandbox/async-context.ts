@@ -3,7 +3,7 @@
  * `AsyncLocalStorage`, so a callback needs the fake's values. bokisim must still see that callback as its caller's code.
  */
 
-import { AsyncLocalStorage } from "node:async_hooks";
+import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
 import type { Scope } from "../../models/async/scope.ts";
 
 /** Runs code with the values that every `AsyncLocalStorage` had at an earlier time. */
@@ -33,4 +33,30 @@ export function withUserContext<Value>(inContext: InContext, scope: Scope, code:
     run = () => (storage.getStore() === value ? inner() : storage.run(value, inner));
   }
   return inContext(run);
+}
+
+const currentContext = (): AsyncResource => new AsyncResource("Turn", { requireManualDestroy: true });
+
+/** For each scope, the values that `enterWith` has set in its first turn, and since then in `withEntered`. */
+const entered = new WeakMap<Scope, AsyncResource>();
+
+/**
+ * Runs a callback of a scope. `enterWith` lasts until the synchronous code returns to Node.js, and a whole run is one such call. A
+ * turn therefore needs its own context, or else its values would reach every later call.
+ */
+export function inTurn(scope: Scope, callback: () => void): void {
+  if (scope.sharesContext) callback();
+  else if (entered.has(scope)) currentContext().runInAsyncScope(callback);
+  else withEntered(scope, callback);
+}
+
+/** Runs code with the values that a scope has set with `enterWith` when it began, and keeps those that the code adds. */
+export function withEntered<Value>(scope: Scope, code: () => Value): Value {
+  return (entered.get(scope) ?? currentContext()).runInAsyncScope(() => {
+    try {
+      return code();
+    } finally {
+      entered.set(scope, currentContext());
+    }
+  });
 }

@@ -12,7 +12,7 @@ import timerPromises, * as timerPromiseBindings from "node:timers/promises";
 import { format } from "node:util";
 import { knownFunctions } from "../../models/applications/program-registry.ts";
 import { runningScope, useSandbox } from "../../models/async/scope.ts";
-import { withUserContext } from "./async-context.ts";
+import { inTurn, withUserContext } from "./async-context.ts";
 import { drainMicrotasks, inTask } from "./microtasks.ts";
 import { runCallback, watchForMistakes } from "./mistakes.ts";
 import { type AnyFunction, type Builtin, Patches } from "./patches.ts";
@@ -43,7 +43,7 @@ export function inSandbox<Value>(code: () => Value): Promise<Value> {
       stopWatching = watchForMistakes(patches);
       useSandbox({
         run(scope, callback) {
-          runCallback(scope, callback);
+          inTurn(scope, () => runCallback(scope, callback));
           drainMicrotasks();
         },
         afterRun: flushConsole,

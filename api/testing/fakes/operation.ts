@@ -23,7 +23,7 @@ import {
   tracedCall,
 } from "../../../models/system/operations/trace.ts";
 import { captureSite, type Site } from "../../../models/system/user-code/source-line.ts";
-import { type InContext, withUserContext } from "../../../scenarios/sandbox/async-context.ts";
+import { type InContext, withEntered, withUserContext } from "../../../scenarios/sandbox/async-context.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { PendingOperation } from "./call-order.ts";
@@ -177,7 +177,7 @@ export class Operation implements Passer {
       ? (): unknown => withUserContext(inCaller, activation.scope, callInFake)
       : callInFake;
     // An original callback can get the async context of its caller only through the method.
-    const around: InContext | undefined = inContext ?? (this.relaysCalls ? inCaller : undefined);
+    const around: InContext = inContext ?? (this.relaysCalls ? inCaller : this.inDefaultContext);
     let hasBegun = false;
     const begin = (): void => {
       if (hasBegun) return;
@@ -191,7 +191,7 @@ export class Operation implements Passer {
       const isLate = this.isClosed;
       let result: unknown;
       const outcome = await outcomeOf(async () => {
-        result = await (around ? around(call) : call());
+        result = await around(call);
         return callee.received(result, false);
       });
       if ("error" in outcome && !this.callbackErrors.has(outcome.error))
@@ -222,6 +222,10 @@ export class Operation implements Passer {
     const steps = this.steps(target, origin?.given ?? given, begin, inCaller);
     return activation.scope.promise(name, this.site, (settle) => activation.drive(steps, settle));
   }
+
+  /** A client's methods see the values that their call has entered at its start. A server's methods see none. */
+  private readonly inDefaultContext: InContext = (code) =>
+    this.callee.sharesAsyncContext === false ? code() : withEntered(this.activation.scope, code);
 
   private *steps(
     target: ExternalTarget,

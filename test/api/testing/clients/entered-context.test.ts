@@ -1,0 +1,127 @@
+/** A value that code sets with `AsyncLocalStorage.enterWith` stays in its own call, as if each call had its own process. */
+
+import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
+import { isDeepStrictEqual } from "node:util";
+import { checkEveryFault, external, runOnce, workflow } from "bokisim/testing";
+import fc from "fast-check";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { wait } from "./event-ways.ts";
+
+beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
+afterEach(() => void vi.restoreAllMocks());
+
+const user = new AsyncLocalStorage();
+const read = () => user.getStore() ?? "nobody";
+const inNewContext = (code) => new AsyncResource("Process").runInAsyncScope(code);
+
+const createClient = () => ({
+  user: async () => read(),
+  lateUser: () => wait(1).then(read),
+  select: (name) => user.enterWith(name),
+  logIn: async (name) => user.enterWith(name),
+});
+
+const steps = fc.array(
+  fc.constantFrom("enter", "enter", "select", "read", "user", "lateUser", "await", "timer", "call"),
+  { minLength: 1, maxLength: 5 },
+);
+
+/** Returns the values that the function reads itself, and those that the client reads for it. */
+async function perform(program, id, client, callOther) {
+  const [own, ofClient] = [[read()], []];
+  for (const [i, step] of program.entries()) {
+    if (step === "enter") user.enterWith(`${id}.${i}`);
+    else if (step === "select") client.select(`${id}.${i}`);
+    else if (step === "await") await null;
+    else if (step === "timer") await wait(1);
+    else if (step === "call") own.push(await callOther());
+    else if (step !== "read") ofClient.push(await client[step]());
+    own.push(read());
+  }
+  return { own, ofClient };
+}
+
+test("each call reads the values that it reads in a process of its own", { timeout: 0 }, () =>
+  fc.assert(
+    fc.asyncProperty(
+      fc.array(steps, { minLength: 2, maxLength: 3 }),
+      fc.constantFrom(true, false, undefined),
+      fc.boolean(),
+      fc.boolean(),
+      async (programs, sharesAsyncContext, areConcurrent, isWorkflow) => {
+        console.warn.mockClear();
+        const expected = [];
+        for (const [id, program] of programs.entries())
+          expected.push(await inNewContext(() => perform(program, id, createClient(), async () => "nobody")));
+        const client = external("client", createClient, { sharesAsyncContext });
+        const run = (context, id) => perform(programs[id], id, client, () => context.call("other"));
+        const f = isWorkflow ? workflow((_flow, id, context) => run(context, id)) : run;
+        const results = await runOnce({ f, other: async () => read() }, async (cluster) => {
+          const calls = [];
+          for (const id of programs.keys())
+            calls.push(areConcurrent ? cluster.call("f", id) : await cluster.call("f", id));
+          return Promise.all(calls);
+        });
+        expect(results.map(({ own }) => own)).toEqual(expected.map(({ own }) => own));
+        for (const [id, { ofClient }] of results.entries())
+          for (const name of ofClient)
+            expect(name).toMatch(
+              sharesAsyncContext === false ? /^nobody$/ : new RegExp(`^(nobody|${id}\\.)`),
+            );
+        const isAsInNode = isDeepStrictEqual(results, expected);
+        if (sharesAsyncContext) expect(isAsInNode).toBe(true);
+        const warnings = console.warn.mock.calls.filter(([text]) => text.includes("AsyncLocalStorage"));
+        expect(warnings).toHaveLength(!isAsInNode && sharesAsyncContext === undefined ? 1 : 0);
+      },
+    ),
+    { seed: 1, numRuns: Number(process.env.CONTEXT_RUNS ?? 100) },
+  ),
+);
+
+test("by default, a client sees the value that its call has entered at its start", async () => {
+  const client = external("client", createClient);
+  async function f(_context, name) {
+    if (name) user.enterWith(name);
+    return [await client.user(), await client.lateUser()].join();
+  }
+  async function body(cluster) {
+    const calls = ["ann", "bob", null].map((name) => cluster.call("f", name));
+    expect(await Promise.all(calls)).toEqual(["ann,ann", "bob,bob", "nobody,nobody"]);
+  }
+  await checkEveryFault({ f }, body, { faults: [], strict: true });
+  expect(console.warn).not.toHaveBeenCalled();
+});
+
+test.each([
+  ["a client's method reaches only that call's later operations", undefined, "ann"],
+  ["a server's method reaches no later request", false, "nobody"],
+])("a value from %s", async (_, sharesAsyncContext, expected) => {
+  const client = external("client", createClient, { sharesAsyncContext });
+  const functions = {
+    first: () => client.logIn("ann").then(() => client.user()),
+    second: async () => [read(), await client.user()],
+  };
+  const results = await runOnce(functions, async (cluster) => [
+    await cluster.call("first"),
+    await cluster.call("second"),
+  ]);
+  expect(results).toEqual([expected, ["nobody", "nobody"]]);
+});
+
+test("a value that the body enters at its start reaches functions and fakes", async () => {
+  const client = external("client", createClient);
+  const result = await runOnce({ f: async () => [read(), await client.user()] }, (cluster) => {
+    user.enterWith("ann");
+    return cluster.call("f");
+  });
+  expect([result, read()]).toEqual([["ann", "ann"], "nobody"]);
+});
+
+test("a search finds a function that relies on the value of an earlier call", async () => {
+  const functions = { logIn: async () => user.enterWith("ann"), whoAmI: async () => read() };
+  async function body(cluster) {
+    await cluster.call("logIn");
+    expect(await cluster.call("whoAmI")).toBe("ann");
+  }
+  await expect(checkEveryFault(functions, body, { faults: [] })).rejects.toThrow("nobody");
+});
