@@ -319,7 +319,7 @@ function execute(cluster: SimulatedCluster, scope: Scope, body: Body, workMax: n
   for (let turns = 0; ; turns++) {
     scope.nowNanos = simulation.nowNanos;
     services.emitters.forwardSlots();
-    services.stored.inBody(() => scope.run());
+    services.inBody(() => scope.run());
     const work = simulation.events + EVENTS_PER_TURN * turns;
     const isInLongFault = services.isInLongFault();
     if (end !== undefined) {

@@ -100,6 +100,7 @@ export function withServices<Value>(services: Services, code: () => Value): Valu
   }
   services.borrowed.begin();
   if (services.order.isKept) services.earlyTurns.begin();
+  services.escapes?.objects.shared.begin();
   try {
     return code();
   } finally {
@@ -225,6 +226,13 @@ export class Services {
     this.emitters.forwardSlots();
   }
 
+  /** Runs a turn of the test's body, which must see its own callbacks in place of their wrappers. */
+  inBody(turn: () => void): void {
+    const run = (): void => this.stored.inBody(turn);
+    if (this.escapes === undefined) run();
+    else this.escapes.objects.shared.as("body", run);
+  }
+
   /** Whether a method is still running. One that hangs without a timer will have no further effect. */
   get isBusy(): boolean {
     return this.runningMethods + this.requestsInFlight > 0 && this.scope.timers.nextNanos !== undefined;
@@ -272,10 +280,6 @@ export class Services {
 
   isCallback(value: Method): boolean {
     return this.callbacks.has(value) || this.returned.isGiven(value);
-  }
-
-  isInOperation(): boolean {
-    return this.runningCall.getStore() !== undefined;
   }
 
   /** Warns at the end of the run if code may have used the stream. An HTTP response has streams that most callers ignore. */

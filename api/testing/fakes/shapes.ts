@@ -95,6 +95,16 @@ export const OPTIONS_DEPTH = 4;
 export const isOptions = (value: object): boolean =>
   Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype;
 
+/** Whether a value is a collection or a plain object, whose functions are listeners rather than methods. */
+export const isHolder = (value: object): boolean =>
+  isCollection(value) || [Object.prototype, null].includes(Object.getPrototypeOf(value));
+
+/** Lists the elements or the fields of an object, without calling a getter. */
+export const childrenOf = (value: object): unknown[] =>
+  isCollection(value)
+    ? [...value.values()]
+    : Object.keys(value).map((key) => Reflect.getOwnPropertyDescriptor(value, key)?.value);
+
 /** Node's emitter and the libraries that imitate it keep their listeners in this field, which a copy does not share. */
 export const holdsListeners = (value: object): boolean =>
   Object.hasOwn(value, "_events") && has(value, "on") && has(value, "removeListener");

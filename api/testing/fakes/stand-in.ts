@@ -113,7 +113,7 @@ export function standIn(
         if (currentServices() !== undefined) {
           beforeWriting(part, key, value);
           const member = newMember(part, key, withListeners(part, value));
-          return Reflect.set(current(), key, asStored(member, `${part.name}.${String(key)}`, current()));
+          return storing(part, key, member, (stored) => Reflect.set(current(), key, stored));
         }
         throw new TypeError(
           `each run gets a new fake, so set ${part.name}.${String(key)} in the test's body`,
@@ -129,8 +129,10 @@ export function standIn(
       },
       defineProperty(_, key, member) {
         if (isFunction(member.value) && Object.hasOwn(member.value, "isSinonProxy")) uncheckedStubs.add(key);
-        const value = "value" in member && { value: newMember(part, key, member.value) };
-        return Reflect.defineProperty(current(), key, { ...member, ...value });
+        if (!("value" in member)) return Reflect.defineProperty(current(), key, member);
+        return storing(part, key, newMember(part, key, member.value), (value) =>
+          Reflect.defineProperty(current(), key, { ...member, value }),
+        );
       },
       // A proxy must report `prototype` as configurable, and `promisify` fails when it copies such a property.
       ownKeys() {
@@ -250,7 +252,10 @@ function exposed(part: Part, isElement = false): unknown {
   const handles = partsIn(value).filter(
     (each) => services === undefined || isFunction(each) || isHandle(part, each, services),
   );
-  if (handles.length === 0 || isCollection(value)) services?.escapes?.noteShown(value, part.name);
+  if (handles.length === 0 || isCollection(value)) {
+    services?.escapes?.noteShown(value, part.name);
+    services?.escapes?.noteShared(value, part.name, part.owner(), part.create);
+  }
   if (handles.length === 0)
     return services === undefined ? value : services.callbacks.withOriginals(watched(part, value, services));
   if (!isCollection(value)) return standIn({ ...part, isIndirect: true });
@@ -344,6 +349,13 @@ function asStored(value: unknown, name: string, root: unknown): unknown {
   return escapes ? escapes.stored(value, { name, roots: [root] }) : value;
 }
 
+/** Changes a property of a fake. A setter is the fake's code, so it must find wrappers in the value. */
+function storing(part: Part, key: PropertyKey, value: unknown, store: (value: unknown) => boolean): boolean {
+  const escapes = runningActivation() && currentServices()?.escapes;
+  const run = (): boolean => store(asStored(value, `${part.name}.${String(key)}`, part.current()));
+  return escapes ? escapes.objects.shared.as("fake", run) : run();
+}
+
 /** Suspends its caller forever: each member and each call returns this object again, so `await` never continues. */
 const NEVER: object = new Proxy(() => {}, { get: () => NEVER, apply: () => NEVER });
 
@@ -367,7 +379,8 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     const method = current() as Method;
     const apply = (): unknown =>
       services ? services.members.call(method, owner(), inputs) : Reflect.apply(method, owner(), inputs);
-    const result = services?.escapes ? services.escapes.objects.on("fake", apply) : apply();
+    const objects = services?.escapes?.objects;
+    const result = objects ? objects.on("fake", () => objects.shared.comparing(inputs, apply)) : apply();
     // A mock's matchers must see the function's own callbacks, and not their wrappers.
     const recorded = recordedBy(method) ?? [];
     for (const [i, each] of passed.entries())

@@ -8,6 +8,7 @@ import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
 import { EventEmitter } from "node:events";
 import { Stream } from "node:stream";
 import { runningActivation } from "../../../../models/async/activation.ts";
+import { runningScope, type Scope } from "../../../../models/async/scope.ts";
 import { handles } from "../../../../models/system/operations/show-value.ts";
 import { isOfUser, isOutside } from "../../../../models/system/user-code/source-line.ts";
 import { OwnStorage } from "../../../../scenarios/sandbox/async-context.ts";
@@ -29,6 +30,7 @@ import {
 } from "../shapes.ts";
 import type { Watcher } from "../watcher.ts";
 import { AwaitedValues } from "./awaited-values.ts";
+import { SharedHolders, type User } from "./shared-holders.ts";
 
 /** The levels of fields that are watched at once. The result of a method or a getter is watched when a function obtains it. */
 const DEPTH = 4;
@@ -52,6 +54,7 @@ const LISTENER_METHODS: readonly string[] = [
 ];
 
 export interface Host {
+  readonly scope: Scope;
   readonly watcher: Watcher;
   readonly callbacks: Callbacks;
   readonly isOver: boolean;
@@ -92,6 +95,7 @@ export class EscapedObjects {
   hasWarned = false;
   /** Whether every object so far could be watched. A lone function, a proxy or a frozen object has no method to replace. */
   isComplete = true;
+  readonly shared: SharedHolders = new SharedHolders(() => this.user);
   /** The objects that belong to functions, although a fake holds them or their copies. */
   private readonly ofFunctions = new WeakSet<object>();
   /** For each escaped object, the end of its warnings, which explains how it has escaped. */
@@ -109,12 +113,19 @@ export class EscapedObjects {
     this.makeCall = makeCall;
   }
 
-  get isInFunction(): boolean {
-    const { isOver, watcher, inherited } = this.host;
-    if (isOver || watcher.isInMethod) return false;
+  /** The code that has started the running code. A library that a listener calls counts as the listener's function. */
+  private get user(): User {
+    const { isOver, watcher, inherited, scope } = this.host;
+    if (isOver || watcher.isInMethod) return "fake";
     const side = this.side.getStore();
-    if (side === undefined) return runningActivation() !== undefined && !inherited.inherits;
-    if (side !== "argument") return side === "function";
+    if (side !== undefined) return side === "fake" ? side : "function";
+    if (runningScope() === scope || inherited.inherits) return "fake";
+    return runningActivation() === undefined ? "body" : "function";
+  }
+
+  get isInFunction(): boolean {
+    if (this.user !== "function") return false;
+    if (this.side.getStore() !== "argument") return true;
     return isOfUser(
       runningFrames(FRAMES)
         .map(fileOf)
@@ -125,8 +136,10 @@ export class EscapedObjects {
   /** Runs code, and all that continues from it, on one side. */
   on<Value>(side: Side, code: () => Value): Value {
     const isNeeded =
-      side !== "fake" || runningActivation() !== undefined || this.side.getStore() !== undefined;
-    return isNeeded && !this.host.isOver ? this.side.run(side, code) : code();
+      side !== "fake" || runningScope() !== this.host.scope || this.side.getStore() !== undefined;
+    return this.shared.as(side === "fake" ? side : "function", () =>
+      isNeeded && !this.host.isOver ? this.side.run(side, code) : code(),
+    );
   }
 
   /** A function may also pass an escaped object back to its fake. */
@@ -280,6 +293,7 @@ export class EscapedObjects {
 
   end(): void {
     this.promises.end();
+    this.shared.end();
     this.side.disable();
   }
 }

@@ -9,13 +9,14 @@ import type { Destination } from "../identity/callbacks.ts";
 import { callsParameter, handlingOf } from "../identity/method-source.ts";
 import { hasErrorParameter } from "../node-callbacks.ts";
 import {
+  childrenOf,
   isAsync,
   isBuiltIn,
   isClass,
   isCollection,
   isFunction,
+  isHolder,
   isObject,
-  isOptions,
   type Method,
   membersOf,
   OBSERVER_METHODS,
@@ -31,15 +32,13 @@ import {
   type Side,
   unwrapped,
 } from "./escaped-objects.ts";
+import { HOLDERS_MAX } from "./shared-holders.ts";
 import { type Host as CallbacksHost, StoredCallbacks } from "./stored-callbacks.ts";
 
 /** The levels of a result or of arguments that are searched. */
 const DEPTH = 5;
 
-interface Host extends ObjectsHost, CallbacksHost {
-  /** Whether the running code continues from the method of an operation. */
-  isInOperation(): boolean;
-}
+type Host = ObjectsHost & CallbacksHost;
 
 type Call = (inputs: unknown[]) => unknown;
 
@@ -50,28 +49,31 @@ interface Invocation {
   /** The end of the warnings about the objects in `self` and `given`. */
   readonly reason: string;
   readonly side?: Side;
+  /** Whether the callback may be a method such as `on`, which stores a fake's function or proxy and later compares it. */
+  readonly mayStore?: boolean;
   /** Runs the callback with other arguments. */
   readonly call?: Call;
 }
 
-/** Lists the elements or the fields of an object, without calling a getter. */
-const childrenOf = (value: object): unknown[] =>
-  isCollection(value)
-    ? [...value.values()]
-    : Object.keys(value).map((key) => Reflect.getOwnPropertyDescriptor(value, key)?.value);
-
-/** Lists a value and the objects in it, except for functions and proxies. */
-function objectsIn(value: unknown): Set<object> {
+/** Lists a value and the objects in it, except for functions and proxies. The outer ones come first. */
+function objectsIn(
+  value: unknown,
+  isOpen: (each: object) => boolean = (each) => isCollection(each) || !isBuiltIn(each),
+): Set<object> {
   const found = new Set<object>();
   let level = [value];
   for (let depth = 0; depth < DEPTH; depth++)
     level = level.flatMap((each) => {
       if (!isObject(each) || isFunction(each) || isProxy(each) || found.has(each)) return [];
       found.add(each);
-      return isCollection(each) || !isBuiltIn(each) ? childrenOf(each) : [];
+      return isOpen(each) ? childrenOf(each) : [];
     });
   return found;
 }
+
+/** Lists the instances of classes in a value, but not the objects in their fields. */
+const instancesIn = (value: unknown): object[] =>
+  [...objectsIn(value, isHolder)].filter((each) => !isHolder(each) && !isBuiltIn(each));
 
 /** Whether a synchronous method can get a wrapper for a callback, because no code will compare the two. */
 function mayWrap(name: string, method: Method, given: readonly unknown[], callback: Method): boolean {
@@ -119,7 +121,7 @@ export class Escapes {
         this.call(name, method, self, given, (inputs) => Reflect.apply(method, self, inputs), reason),
       ),
     );
-    this.storedCallbacks = new StoredCallbacks(host, (...invocation) => this.invokeStored(...invocation));
+    this.storedCallbacks = new StoredCallbacks(host, this);
   }
 
   /** Whether watching may have changed the run. */
@@ -154,6 +156,17 @@ export class Escapes {
         : `its object comes from the ${tagOf(each)} of ${name}; return that object in an array`;
       this.objects.watch(each, reason);
     }
+  }
+
+  /** Notes a fake's data that a function gets as it is, and to which it may therefore add listeners. */
+  noteShared(value: unknown, name: string, owner: unknown, create: () => unknown): void {
+    const holders = [...objectsIn(value, isHolder)].filter(isHolder).slice(0, HOLDERS_MAX / 2);
+    for (const holder of holders.reverse())
+      this.track(holder, { name, roots: [holder, owner], added: { create } });
+  }
+
+  track(holder: object, to: Destination, forms?: ReadonlyMap<unknown, object>): void {
+    this.objects.shared.track(holder, (member) => this.stored(member, to), forms);
   }
 
   /** Returns the value that a function gets for a member whose key is a symbol. */
@@ -218,8 +231,7 @@ export class Escapes {
   /** Returns the form in which a fake gets a function's value that it may store and call back later. */
   stored(value: unknown, to: Destination): unknown {
     for (const each of objectsIn(value)) this.objects.noteOwn(each);
-    if (isObject(value) && !isFunction(value) && !isProxy(value) && !isOptions(value))
-      this.watchMethods(value, listenerReason(to.name), () => !this.objects.isInFunction);
+    for (const each of instancesIn(value)) this.watchMethods(each, listenerReason(to.name));
     return this.storedCallbacks.passed(value, to);
   }
 
@@ -249,26 +261,28 @@ export class Escapes {
     const shared = [...others].flatMap(([own, sent]) => (own === sent ? [own] : []));
     for (const each of [...copies.values(), ...shared]) if (isObject(each)) objects.noteOwn(each);
     const reason = `${name}(...) gave its object to a method of an argument; pass an async function instead`;
-    for (const input of inputs) this.watchMethods(input, reason, () => this.host.isInOperation());
+    for (const input of new Set([...inputs, ...instancesIn(inputs)])) this.watchMethods(input, reason);
   }
 
   /** Watches the arguments with which a fake calls the methods of a function's object, such as an observer or a job. */
-  private watchMethods(input: unknown, reason: string, isInFake: () => boolean): void {
+  private watchMethods(input: unknown, reason: string): void {
     const { objects, host } = this;
     if (!objects.isOwn(input) || isProxy(input as object) || isBuiltIn(input)) return;
-    const apply = (callback: Method, self: unknown, given: unknown[]): unknown =>
-      objects.isOwn(self) && isInFake()
-        ? this.invoke({ callback, self, given, reason, side: "argument" })
-        : Reflect.apply(callback, self, given);
     for (const { holder, key, value } of membersOf(input as object)) {
-      const isHandler = isAsync(value) || (isFunction(value) && !isClass(value) && isHandlerName(key));
-      if (!isHandler || isProxy(value) || host.isCallback(value) || isOfNode(holder)) continue;
+      if (!isFunction(value) || isProxy(value) || isClass(value)) continue;
+      if (host.isCallback(value) || isOfNode(holder)) continue;
+      const mayStore = !isAsync(value) && !isHandlerName(key);
+      if (mayStore && value.length === 0) continue;
+      const apply = (callback: Method, self: unknown, given: unknown[]): unknown =>
+        objects.isOwn(self) && !objects.isInFunction
+          ? this.invoke({ callback, self, given, reason, side: "argument", mayStore })
+          : Reflect.apply(callback, self, given);
       objects.steps++;
       host.watcher.replacements.replace(holder, key, "value", new Proxy(value, { apply }));
     }
   }
 
-  private invoke({ callback, self, given, reason, side = "function", call }: Invocation): unknown {
+  private invoke({ callback, self, given, reason, side = "function", mayStore, call }: Invocation): unknown {
     const { objects, host } = this;
     const run: Call = call ?? ((inputs) => Reflect.apply(callback, self, inputs));
     if (host.isOver) return run(given);
@@ -279,6 +293,7 @@ export class Escapes {
       // A draft must be equal to the same draft from another callback.
       if (!isObject(each) || (!isProxy(each) && !uses(index))) return each;
       if (side === "argument" && isFunction(each) && isContinuation(callback, index)) return each;
+      if (mayStore && (isFunction(each) || isProxy(each)) && !callsParameter(callback)) return each;
       if (needsProxy(each, callback))
         return objects.observed(each, (!isProxy(each) && (each as Method).name) || "an argument", reason);
       for (const part of usedPartsOf(each, callback, index)) objects.watch(part, reason);

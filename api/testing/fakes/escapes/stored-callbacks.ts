@@ -3,23 +3,35 @@
  * a fake later passes to them. `Callbacks` and `StoredWrappers` hide these wrappers from the test, as they hide those of operations.
  */
 
+import { types } from "node:util";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
 import type { Callbacks, Destination } from "../identity/callbacks.ts";
+import { immutableCopiesOf } from "../identity/immutable-copies.ts";
 import { sourceOf } from "../identity/method-source.ts";
 import type { StoredWrappers } from "../identity/stored-wrappers.ts";
-import { isClass, isFunction, isObject, isOptions, type Method, OPTIONS_DEPTH } from "../shapes.ts";
-import type { Watcher } from "../watcher.ts";
+import {
+  childrenOf,
+  isClass,
+  isFunction,
+  isHolder,
+  isObject,
+  type Method,
+  OPTIONS_DEPTH,
+  tagOf,
+} from "../shapes.ts";
 import { mayUseObjects } from "./callback-source.ts";
 
 export interface Host {
-  readonly watcher: Watcher;
   readonly callbacks: Callbacks;
   readonly stored: StoredWrappers;
   isCallback(value: Method): boolean;
 }
 
-/** Runs a callback that has been given to the destination with this name. */
-type Invoke = (name: string, callback: Method, self: unknown, given: unknown[]) => unknown;
+/** See `Escapes`. */
+interface Routes {
+  invokeStored(name: string, callback: Method, self: unknown, given: unknown[]): unknown;
+  track(holder: object, to: Destination, forms: ReadonlyMap<unknown, object>): void;
+}
 
 /** The methods that look a listener up. The fake probably has that listener, even if it lacked others with the same source text. */
 const REMOVAL =
@@ -29,15 +41,17 @@ export class StoredCallbacks {
   hasWrapped = false;
   /** For an object's name and a callback's source text, whether that object must get the original. Scans are slow. */
   private readonly shared = new Map<string, boolean>();
+  /** For each frozen object with callbacks, the copy that fakes get. */
+  private readonly copies = new WeakMap<object, object>();
   private readonly host: Host;
-  private readonly invoke: Invoke;
+  private readonly routes: Routes;
 
-  constructor(host: Host, invoke: Invoke) {
+  constructor(host: Host, routes: Routes) {
     this.host = host;
-    this.invoke = invoke;
+    this.routes = routes;
   }
 
-  /** Returns the value to give to the fake. An object of options keeps its identity, so its callbacks are replaced until the run ends. */
+  /** Returns the value to give to the fake. A list or an object of options keeps its identity, unless it is frozen. */
   passed(
     value: unknown,
     to: Destination,
@@ -46,14 +60,22 @@ export class StoredCallbacks {
   ): unknown {
     if (!isObject(value) || isProxy(value)) return value;
     if (isFunction(value)) return this.mayWrap(value, to) ? this.wrapperOf(value, to) : value;
-    if (depth === 0 || !isOptions(value) || seen.has(value)) return value;
+    if (depth === 0 || !isHolder(value) || seen.has(value)) return value;
+    if (this.copies.has(value)) return this.copies.get(value);
     seen.add(value);
-    for (const [key, member] of Object.entries(Object.getOwnPropertyDescriptors(value))) {
-      const passed = this.passed(member.value, to, depth - 1, seen);
-      if (isFunction(passed) && passed !== member.value)
-        this.host.watcher.replacements.replace(value, key, "value", passed);
+    // A module's exports cannot change, and a test runner may provide them through getters.
+    const holder = tagOf(value) === "Module" ? Object.freeze({ ...value }) : value;
+    const forms = new Map<unknown, object>();
+    for (const member of childrenOf(holder)) {
+      const form = this.passed(member, to, depth - 1, seen);
+      if (!Object.is(form, member)) forms.set(member, form as object);
     }
-    return value;
+    if (!Object.isFrozen(holder) || types.isMap(holder))
+      this.routes.track(holder, { ...to, roots: [holder, ...to.roots], added: to.added ?? {} }, forms);
+    // The body could not remove a copy from a fake that all runs share.
+    else if (forms.size > 0 && !this.host.stored.locator.sharing.reachOfBody().visited.has(value))
+      this.copies.set(value, immutableCopiesOf([holder], forms).get(holder) ?? value);
+    return this.copies.get(value) ?? value;
   }
 
   /** Returns a result with the originals in place of the wrappers, as a function expects from `emitter.listeners(...)`. */
@@ -69,7 +91,7 @@ export class StoredCallbacks {
   private wrapperOf(callback: Method, to: Destination): Method {
     this.hasWrapped = true;
     return this.host.callbacks.forWatching(callback, to, (self, given) =>
-      this.invoke(to.name, callback, self, given),
+      this.routes.invokeStored(to.name, callback, self, given),
     );
   }
 
@@ -83,11 +105,11 @@ export class StoredCallbacks {
     return mayWrap;
   }
 
-  private isShared(callback: Method, { name, roots }: Destination, scansAgain: boolean): boolean {
+  private isShared(callback: Method, to: Destination, scansAgain: boolean): boolean {
     // The key omits the method's name, because `off` must get a listener in the same form as `on`.
-    const key = `${name.replace(/\.[\w$]+\(\.\.\.\)$/, "")} ${sourceOf(callback)}`;
+    const key = `${to.name.replace(/\.[\w$]+\(\.\.\.\)$/, "")} ${sourceOf(callback)}`;
     if (!this.shared.has(key) || (scansAgain && !this.shared.get(key)))
-      this.shared.set(key, this.host.stored.locator.isShared(callback, roots));
+      this.shared.set(key, this.host.stored.locator.sharing.isShared(callback, to));
     return this.shared.get(key)!;
   }
 }

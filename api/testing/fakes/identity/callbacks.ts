@@ -30,6 +30,8 @@ export interface Destination {
   readonly name: string;
   /** The method and its object, from which a scan can find the stored callback. */
   readonly roots: readonly unknown[];
+  /** Set if a function has itself put the callback into the first root. It has the function that creates the fake, if that root is the fake's. */
+  readonly added?: { readonly create?: () => unknown };
 }
 
 /** A wrapper, as the verdict on a run sees it. */

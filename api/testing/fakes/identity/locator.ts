@@ -52,7 +52,7 @@ export class Locator {
   private readonly returned = new Set<unknown>();
   private body: object | undefined;
   private test: TestMemory = {};
-  private sharing: Sharing | undefined;
+  private knownSharing: Sharing | undefined;
   private budget = 0;
   /** Whether the body has run without a scan, for lack of budget. */
   private hasSkipped = false;
@@ -160,10 +160,8 @@ export class Locator {
     return referencesIn(reachOf([...roots], new Set(), this.view, budget, ["run"]));
   }
 
-  /** See `Sharing.isShared`. */
-  isShared(listener: Method, roots: readonly unknown[]): boolean {
-    this.sharing ??= new Sharing(this.body, this.test.handlers!, this.view);
-    return this.sharing.isShared(listener, roots);
+  get sharing(): Sharing {
+    return (this.knownSharing ??= new Sharing(this.body, this.test.handlers!, this.view));
   }
 
   locateForBody(): void {

@@ -5,6 +5,7 @@
 
 import { EventEmitter } from "node:events";
 import { holdsListeners, isCollection, isFunction, isObject, type Method } from "../shapes.ts";
+import type { Destination } from "./callbacks.ts";
 import { lacksInspector } from "./inspector.ts";
 import { piecesOf } from "./method-source.ts";
 import { type Reach, reachOf, type View } from "./reach.ts";
@@ -36,7 +37,7 @@ export class Sharing {
   private readonly handlers: readonly unknown[];
   private readonly view: View;
   /** The scan from the test's functions, which is the same for all listeners. */
-  private functions: Reach | undefined;
+  private knownFunctions: Reach | undefined;
 
   constructor(body: unknown, handlers: readonly unknown[], view: View) {
     this.body = body;
@@ -50,22 +51,36 @@ export class Sharing {
     };
   }
 
-  /** Whether some code may compare a listener with the one that a fake stores. `roots` are the subscribing method and its object. */
-  isShared(listener: Method, roots: readonly unknown[]): boolean {
+  /** Whether some code may compare a listener with the one that a fake stores. */
+  isShared(listener: Method, { roots, added }: Destination): boolean {
     if (lacksInspector()) return true;
+    // `SharedHolders` shows functions the original, so only a list that outlives the run is a risk.
+    if (added) return this.mayOutliveRun(roots, added.create);
     const fake = reachOf([...roots], new Set([listener]), this.view, BUDGET);
     if (fake.found.size > 0 || this.mayBodyCompare(listener, fake, roots)) return true;
-    // A workflow keeps its code in the field `run`.
-    this.functions ??= reachOf([...this.handlers], new Set(), this.view, Infinity, ["run"]);
     if (hasDirectAccess(this.functions, fake, roots)) return true;
     // A listener that outlives the run may already be in a part of the fake that the scan has not reached.
     return !fake.isComplete && !roots.some(isNodeEmitter) && this.functions.visited.has(listener);
   }
 
+  private get functions(): Reach {
+    // A workflow keeps its code in the field `run`.
+    return (this.knownFunctions ??= reachOf([...this.handlers], new Set(), this.view, Infinity, ["run"]));
+  }
+
+  private mayOutliveRun(roots: readonly unknown[], create: unknown): boolean {
+    const scans = [this.functions, this.reachOfBody(), reachOf([create], new Set(), this.view, BUDGET)];
+    return roots.some((root) => !isFunction(root) && scans.some(({ visited }) => visited.has(root)));
+  }
+
   /** The scan stays out of the functions, whose names appear in the body's source, as in `cluster.call("consume")`. */
-  private mayBodyCompare(listener: Method, fake: Reach, roots: readonly unknown[]): boolean {
+  reachOfBody(): Reach {
     const isClosed = (value: object): boolean => this.view.isClosed(value) || this.handlers.includes(value);
-    const body = reachOf([this.body], new Set(), { ...this.view, isClosed }, BUDGET);
+    return reachOf([this.body], new Set(), { ...this.view, isClosed }, BUDGET);
+  }
+
+  private mayBodyCompare(listener: Method, fake: Reach, roots: readonly unknown[]): boolean {
+    const body = this.reachOfBody();
     return body.visited.has(listener) && hasDirectAccess(body, fake, roots);
   }
 }

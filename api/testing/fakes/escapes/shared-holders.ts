@@ -1,0 +1,121 @@
+/**
+ * The lists, maps and options that a function and a fake both hold. The test can add, compare and remove listeners there without
+ * calling the fake. So a holder has the wrappers of its listeners only while the fake's code runs.
+ */
+
+import { createHook, executionAsyncResource } from "node:async_hooks";
+import { replaceForNow } from "../identity/replace.ts";
+import { childrenOf, isObject } from "../shapes.ts";
+
+/** Each change of user examines the holders that were used last. An older or larger one keeps its wrappers until the run ends. */
+export const HOLDERS_MAX = 16;
+const SIZE_MAX = 100;
+
+/** The types of resources whose code continues that of their creator. Other resources only carry an async context. */
+const CONTINUATION = /^(PROMISE|TickObject|Microtask|SimulatedTimeout|Turn)$/;
+
+/** The code that can use the holders now. A function's listeners count as that function. */
+export type User = "function" | "body" | "fake";
+
+/** Returns the form in which the fake gets a member that a function has added. */
+type FormOf = (member: object) => unknown;
+
+interface Entry {
+  readonly holder: object;
+  readonly formOf: FormOf;
+  /** The wrapper of each listener, and the copy of each frozen object that has listeners. */
+  readonly forms: Map<unknown, object>;
+  /** While a function's code runs, the members that the holder had before. */
+  known?: ReadonlySet<unknown> | undefined;
+  /** Puts the originals back. */
+  undo?: (() => void) | undefined;
+}
+
+export class SharedHolders {
+  private user: User = "fake";
+  private readonly entries = new Map<object, Entry>();
+  private readonly recent = new Set<Entry>();
+  private readonly creators = new WeakMap<object, User>();
+  private readonly runningUser: () => User;
+  private readonly hook = createHook({
+    init: (_id, type, _cause, resource) => {
+      if (CONTINUATION.test(type)) this.creators.set(resource, this.runningUser());
+    },
+    before: () => this.handTo(this.creators.get(executionAsyncResource()) ?? this.user),
+  });
+
+  constructor(runningUser: () => User) {
+    this.runningUser = runningUser;
+  }
+
+  /** Call it before the fakes run, because the hook must see the creation of their promises. */
+  begin(): void {
+    this.hook.enable();
+  }
+
+  /** `forms` has the forms of the current members, if these belong to a function. */
+  track(holder: object, formOf: FormOf, forms?: ReadonlyMap<unknown, object>): void {
+    const entry: Entry = this.entries.get(holder) ?? { holder, formOf, forms: new Map() };
+    const wasRecent = this.recent.delete(entry);
+    this.entries.set(holder, entry);
+    this.recent.add(entry);
+    if (wasRecent && !forms?.size) return;
+    for (const [member, form] of forms ?? []) entry.forms.set(member, form);
+    this.prepare(entry, this.user);
+    const [oldest] = this.recent;
+    if (this.recent.size > HOLDERS_MAX) this.retire(oldest!);
+  }
+
+  as<Value>(user: User, code: () => Value): Value {
+    const previous = this.user;
+    this.handTo(user);
+    try {
+      return code();
+    } finally {
+      this.handTo(previous);
+    }
+  }
+
+  /** Calls a fake's method. If that gets an original listener, it probably looks for that listener. */
+  comparing<Value>(inputs: readonly unknown[], call: () => Value): Value {
+    const hasOriginal = [...this.recent].some(({ forms }) => inputs.some((each) => forms.has(each)));
+    return hasOriginal ? this.as("body", call) : call();
+  }
+
+  private handTo(user: User): void {
+    if (user === this.user) return;
+    this.user = user;
+    for (const entry of [...this.recent])
+      try {
+        if (this.recent.has(entry)) this.prepare(entry, user);
+      } catch {
+        // An exotic member must not fail the test, and an exception in a hook would end the process.
+      }
+  }
+
+  private prepare(entry: Entry, user: User): void {
+    const { holder, formOf, forms, known } = entry;
+    entry.undo?.();
+    entry.undo = entry.known = undefined;
+    const members = childrenOf(holder);
+    if (members.length > SIZE_MAX) this.recent.delete(entry);
+    for (const member of known ? members : []) {
+      const form = isObject(member) && !known!.has(member) && !forms.has(member) ? formOf(member) : member;
+      if (!Object.is(form, member)) forms.set(member, form as object);
+    }
+    const current = this.recent.has(entry) ? user : "fake";
+    if (current === "function") entry.known = new Set(members);
+    else if (current === "fake" && forms.size > 0) entry.undo ??= replaceForNow(holder, forms);
+  }
+
+  private retire(entry: Entry): void {
+    this.recent.delete(entry);
+    this.prepare(entry, "fake");
+  }
+
+  end(): void {
+    this.hook.disable();
+    this.recent.clear();
+    for (const { undo } of this.entries.values()) undo?.();
+  }
+}
