@@ -12,6 +12,8 @@ export interface References {
   readonly named: ReadonlySet<unknown>;
   /** The functions that the code names in a comparison, a lookup or a matcher. */
   readonly compared: ReadonlySet<unknown>;
+  /** The local variables that the code compares, each with the source text of its function. */
+  readonly comparedLocals: readonly { readonly name: string; readonly source: string }[];
   /** Predicts whether the code may call a function that it has found under this name in a fake. */
   mayCall(name: string): boolean;
 }
@@ -88,6 +90,9 @@ export function referencesIn({ visited, functions, variables, isComplete }: Reac
     reachable: visited,
     named: matching(PATHS),
     compared: matching(COMPARED),
+    comparedLocals: code.flatMap(({ source, outer }) =>
+      [...new Set(source.match(COMPARED))].flatMap((name) => (outer.has(name) ? [] : { name, source })),
+    ),
     mayCall(name) {
       const member = /\.[\w$]+$/.exec(name)?.[0];
       return (

@@ -77,10 +77,11 @@ export class ReturnedCallbacks {
     const isCallback =
       callbacks.has(value) ||
       ((isElement || this.ofBody.has(value)) && this.referencesOf("functions").reachable.has(value));
-    if (!isCallback && !this.isNamedBy("functions", value)) return undefined;
+    const isLocal = !isCallback && this.isComparedLocal(value);
+    if (!isCallback && !isLocal && !this.isNamedBy("functions", value)) return undefined;
     if (isCallback && (isElement || isIndirect) && mayFail?.(service) === false) return callback;
     if (callbacks.isBypassed(callback)) return this.bypassed(callback);
-    const isCompared = this.referencesOf("functions").compared.has(callback);
+    const isCompared = isLocal || this.referencesOf("functions").compared.has(callback);
     const mayLend = isCompared || (isCallback && mayFail === undefined);
     if (mayLend && this.mayRiskCall(name) && this.lends(callback)) return callback;
     this.hide(callback, name, { isCompared, mayBeMethod: !isCallback });
@@ -129,6 +130,13 @@ export class ReturnedCallbacks {
       [...this.referencesOf(reader).named].map((each) => sourceOf(each as Method)),
     ));
     return sources.size > 0 && sources.has(sourceOf(code)) && this.referencesOf(reader).named.has(code);
+  }
+
+  /** A function may have put its local callback directly into a fake's list. Only the source text shows whose callback that is. */
+  private isComparedLocal(code: Method): boolean {
+    const locals = (this.test.comparedLocals ??= this.referencesOf("functions").comparedLocals);
+    const own: unknown = locals.length > 0 && Reflect.getOwnPropertyDescriptor(code, "name")?.value;
+    return locals.some(({ name, source }) => name === own && source.includes(sourceOf(code)));
   }
 
   private referencesOf(reader: Reader): References {

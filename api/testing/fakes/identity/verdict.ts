@@ -4,6 +4,7 @@ import type { Outcome } from "../../../../models/system/operations/trace.ts";
 import type { Method } from "../shapes.ts";
 import { type Bypass, type Callbacks, mayBeStored, NO_BYPASS, type WrapperUse } from "./callbacks.ts";
 import { sourceOf } from "./method-source.ts";
+import type { References } from "./references.ts";
 
 export interface RunWithWrappers {
   readonly outcome: Outcome;
@@ -37,6 +38,8 @@ export interface TestMemory {
   isKnownToBody?: Map<string, boolean>;
   /** The source texts of the functions in `References.named`. */
   namedSources?: Partial<Record<Reader, ReadonlySet<string>>>;
+  /** See `References`. */
+  comparedLocals?: References["comparedLocals"];
   /** See `Callbacks.firstRuns`. */
   firstRuns?: Callbacks["firstRuns"];
 }
