@@ -15,7 +15,7 @@ import type { Bypass } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
 import { isIgnored, mistakenIn, stuckIn } from "./fakes/node-callbacks.ts";
 import { overloadsIn } from "./fakes/overloads.ts";
-import { CONSTRUCTORS, KEEPS_DELAYS, type Remedies, withRemedies } from "./fakes/remedies.ts";
+import { KEEPS_DELAYS, type Remedies, withRemedies } from "./fakes/remedies.ts";
 import { withServices } from "./fakes/services.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state.ts";
 import type { Schedule } from "./schedule.ts";
@@ -228,7 +228,8 @@ function attempt(
   const scopes = monitor.trace!.executions.flatMap((each) => (each.scope as Scope | undefined) ?? []);
   noteAbandoned(scopes);
   const isStuck = scopes.some((each) => each.isStuck);
-  if (isStuck && services.remedies.hasConstructed) services.remedies.uses(CONSTRUCTORS);
+  services.lists.check();
+  services.remedies.isStuck = isStuck;
   // A `runOnce` that passes must not be repeated, because its body may count calls in an outer variable.
   const mayRepeat = isInSearch || "error" in end.outcome;
   const { lostSubscriptions } = services.emitters;

@@ -14,15 +14,18 @@ import type { InContext } from "../../../scenarios/sandbox/async-context.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import { sourceOf } from "./identity/method-source.ts";
+import { listenersIn } from "./listener-lists.ts";
 import { disconnection, type Operation, outcomeOf } from "./operation.ts";
-import { LISTENERS, type WakingListener } from "./remedies.ts";
+import { LISTENERS, listRemedy, type WakingListener } from "./remedies.ts";
 import { ONE_WAY_NANOS, type Services } from "./services.ts";
 import {
   has,
   implementationOf,
   isAsync,
   isClass,
+  isCollection,
   isFunction,
+  isHolder,
   isObject,
   isOptions,
   type Method,
@@ -61,6 +64,9 @@ export function withRelays(
   function relayed(value: unknown, depth: number): unknown {
     if (!isObject(value) || isProxy(value)) return value;
     if (isFunction(value)) return (!isClass(value) && subscriber(value)?.relayOf(value, receive)) || value;
+    const isList = isHolder(value) && !isOptions(value) && listenersIn(value, depth).length > 0;
+    if (isList && services.remedies.uses(listRemedy(`an argument of ${service}`)))
+      return changedCopy(value, (member) => relayed(member, depth - 1));
     if (!isOptions(value))
       return (
         (isObserver(value) && subscriber(...observerMethodsOf(value))?.observerOf(value, receive)) || value
@@ -74,6 +80,15 @@ export function withRelays(
     return Object.assign(Array.isArray(value) ? [...value] : { ...value }, Object.fromEntries(changed));
   }
   return relayed(given, OPTIONS_DEPTH);
+}
+
+/** Returns a copy of a map, a set or a dictionary with changed members, or the value itself if no member changes. */
+function changedCopy(holder: object, change: (member: unknown) => unknown): object {
+  const entries = isCollection(holder) ? [...holder.entries()] : Object.entries(holder);
+  const changed = entries.map(([key, member]) => [key, change(member)] as const);
+  if (changed.every(([, member], i) => Object.is(member, entries[i]![1]))) return holder;
+  if (!isCollection(holder)) return Object.setPrototypeOf(Object.fromEntries(changed), null);
+  return holder instanceof Map ? new Map(changed) : new Set(changed.map(([, member]) => member));
 }
 
 /** Whether an object has the methods of an observer, and is not an iterator, which has `next` too. */

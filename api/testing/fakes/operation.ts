@@ -164,7 +164,11 @@ export class Operation implements Passer {
     const { copy: inputs, ...sent } = this.sent(given, (callback) => this.passed(callback, given));
     const filled = new FilledArguments(callee, given, sent);
     this.filled = filled;
-    services.escapes?.noteSent(callee.name, inputs, sent);
+    services.escapes?.noteSent(
+      { name: callee.name, roots: [callee.current(), callee.owner()] },
+      inputs,
+      sent,
+    );
     const callInFake = (): unknown => {
       if (!this.hasCallersContext) services.contextReads.watch(this, callee, inCaller);
       return this.verified(services.runningCall.run(this, () => filled.call(() => callee.call(inputs))));

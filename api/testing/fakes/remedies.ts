@@ -10,21 +10,33 @@ import type { TestDeployment } from "../deployment.ts";
 export const PROMISES = "functions await stored promises";
 export const LISTENERS = "functions await events";
 export const STREAMS = "functions await streams";
-/** Lets `LISTENERS` apply to the callbacks of constructors. Only a stuck function needs this, so released replays keep their operations. */
+/** Lets `LISTENERS` apply to the callbacks of constructors. */
 export const CONSTRUCTORS = "functions await the callbacks of constructors";
+/** Lets `LISTENERS` apply to a fake's list to which a function adds listeners directly, or to the maps and sets that a fake gets. */
+export const listRemedy = (name: string): ListRemedy => `${name} lists listeners`;
+type ListRemedy = `${string} lists listeners`;
 /** Stops further trials for late or lost events: the test passes without a remedy, and one has failed it or had no effect. */
 export const KEEPS_DELAYS = "functions keep their delays";
 /** A listener that gets its events in its function, even if that function's own call invokes it. */
 export type WakingListener = `${string} wakes its function`;
-type Remedy = typeof PROMISES | typeof STREAMS | typeof LISTENERS | typeof CONSTRUCTORS | WakingListener;
+type Remedy =
+  | typeof PROMISES
+  | typeof STREAMS
+  | typeof LISTENERS
+  | typeof CONSTRUCTORS
+  | ListRemedy
+  | WakingListener;
+
+/** A test gets these only if no other remedy helps, so that released replays keep their operations. */
+const isLastResort = (remedy: Remedy): boolean =>
+  remedy === CONSTRUCTORS || remedy.endsWith(" lists listeners");
 
 export class Remedies {
   /** Whether a function was stuck, or may have continued on the wrong event loop. */
   areNeeded = false;
+  isStuck = false;
   /** Whether a relay has passed an event to a function. */
   hasEvents = false;
-  /** Whether a function has given a constructor an object, which may be or hold a callback. */
-  hasConstructed = false;
   /** The promises that relays have returned. Their listeners run inside a function and get faults, so they need no warning. */
   readonly deliveries: WeakSet<object> = new WeakSet();
   private readonly learnt: TestDeployment["learnt"];
@@ -51,9 +63,18 @@ export class Remedies {
   }
 
   get untried(): Remedy | undefined {
-    const order: readonly Remedy[] = this.areNeeded ? [PROMISES, LISTENERS, STREAMS, ...this.applicable] : [];
+    if (!this.areNeeded) return undefined;
+    const rest = [...this.applicable].sort((a, b) => Number(isLastResort(a)) - Number(isLastResort(b)));
+    const order: readonly Remedy[] = [PROMISES, LISTENERS, STREAMS, ...rest];
     return order.find((each) => this.applicable.has(each) && !this.learnt.has(each));
   }
+}
+
+function helps(remedy: Remedy, before: Remedies, after: Remedies): boolean {
+  // Waiting for events that never come would only hide why the function is stuck.
+  if (remedy === LISTENERS) return after.hasEvents;
+  if (isLastResort(remedy)) return after.hasEvents && (before.isStuck || !after.areNeeded);
+  return remedy !== STREAMS || !after.areNeeded;
 }
 
 /** Repeats a run with each remedy that may help it. */
@@ -70,10 +91,7 @@ export async function withRemedies<Run extends { readonly remedies: Remedies; re
   // For example, the test compares a stored listener, and now finds its relay.
   const hasPassed = !hasFaults && "value" in run.outcome;
   const breaksTest = hasPassed && "error" in repeated.outcome;
-  // Waiting for events that never come would only hide why the function is stuck.
-  const isUseless =
-    untried === LISTENERS ? !repeated.remedies.hasEvents : untried === STREAMS && repeated.remedies.areNeeded;
-  if (!breaksTest && !isUseless) return repeated;
+  if (!breaksTest && helps(untried, run.remedies, repeated.remedies)) return repeated;
   if (hasPassed) learnt.set(KEEPS_DELAYS, []);
   learnt.delete(untried);
   return attempt();

@@ -27,6 +27,7 @@ import type { Handling } from "./identity/method-source.ts";
 import { ReturnedCallbacks } from "./identity/returned.ts";
 import { StoredWrappers } from "./identity/stored-wrappers.ts";
 import { InheritedTimers } from "./inherited-timers.ts";
+import { ListenerLists } from "./listener-lists.ts";
 import { Members } from "./members.ts";
 import type { CallWithCallback } from "./node-callbacks.ts";
 import type { PredictedCall } from "./overloads.ts";
@@ -116,6 +117,7 @@ export class Services {
   readonly inherited: InheritedTimers;
   readonly learnt: TestDeployment["learnt"];
   readonly remedies: Remedies;
+  readonly lists: ListenerLists;
   readonly wakeUps: WakeUps;
   /** The objects through which a function has reached an asynchronous method. A result never has a copy of one. */
   readonly clients: WeakSet<object> = new WeakSet();
@@ -204,6 +206,7 @@ export class Services {
     this.connections = new Connections(this, simulation);
     this.fills = new Fills(learnt);
     this.remedies = new Remedies(learnt);
+    this.lists = new ListenerLists(this.remedies);
     this.wakeUps = new WakeUps(simulation, trace);
     this.isBeforeV3 = isBeforeV3;
     this.isBeforeV4 = isBeforeV4;

@@ -227,28 +227,3 @@ export const dataOf = (value: object): Member[] =>
   membersOf(value).filter(
     (each) => each.holder === value && "value" in each && partsIn(each.value).length === 0,
   );
-
-/** Translates between the keys of a collection and those of its view. */
-interface Keys {
-  stored(shown: unknown): unknown;
-  shown(stored: unknown): unknown;
-}
-
-/** Returns a view of a collection with other elements. A change of the view acts on the collection. */
-export const viewOf = (
-  collection: Collection,
-  map: (each: unknown, key: unknown) => unknown,
-  keys: Keys = { stored: (key) => key, shown: (key) => key },
-): object =>
-  // A proxy must show the elements of a frozen target unchanged.
-  new Proxy(Array.isArray(collection) && Object.isFrozen(collection) ? [...collection] : collection, {
-    get(_, key) {
-      const member: unknown = Reflect.get(collection, key);
-      if (Array.isArray(collection)) return Object.hasOwn(collection, key) ? map(member, key) : member;
-      if (!isFunction(member) || key === "constructor") return member;
-      if (/^(set|add|has|delete|clear)$/.test(String(key)))
-        return (shown: unknown, value: unknown) => member.call(collection, keys.stored(shown), value);
-      const mapped = new Map([...collection.entries()].map(([at, each]) => [keys.shown(at), map(each, at)]));
-      return member.bind(tagOf(collection) === "Map" ? mapped : new Set(mapped.values()));
-    },
-  });

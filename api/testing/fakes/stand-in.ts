@@ -9,9 +9,9 @@ import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { CLASS_KEYS, exposeBetweenRuns, mayBorrow } from "./borrowed-methods.ts";
+import { viewOf } from "./collection-view.ts";
 import { asConnection, beginsTransaction } from "./connections.ts";
 import { unwrapped } from "./escapes/escaped-objects.ts";
-import { internalsOf } from "./identity/internals.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
 import { withRelays } from "./listeners.ts";
 import { CallbackStyle, callsBackEntry, noteCall, noticingHandler } from "./node-callbacks.ts";
@@ -42,6 +42,7 @@ import {
   type Services,
 } from "./services.ts";
 import {
+  type Collection,
   chainMethodsOf,
   dataOf,
   holdsListeners,
@@ -63,9 +64,9 @@ import {
   plainly,
   recordedBy,
   tagOf,
-  viewOf,
 } from "./shapes.ts";
 import { type Snapshot, snapshotOf } from "./snapshot.ts";
+import { asStored, storeMember } from "./stored-values.ts";
 import { beforeListing, beforeReading, beforeWriting, callingSynchronously } from "./synchronous-uses.ts";
 
 /** `console.log` bypasses a proxy's traps, and would show its empty target. */
@@ -112,8 +113,9 @@ export function standIn(
         if (fields?.has(key)) return Boolean(fields.set(key, value));
         if (currentServices() !== undefined) {
           beforeWriting(part, key, value);
-          const member = newMember(part, key, withListeners(part, value));
-          return storing(part, key, member, (stored) => Reflect.set(current(), key, stored));
+          return storeMember(part, key, withListeners(part, value), (stored) =>
+            Reflect.set(current(), key, stored),
+          );
         }
         throw new TypeError(
           `each run gets a new fake, so set ${part.name}.${String(key)} in the test's body`,
@@ -130,7 +132,7 @@ export function standIn(
       defineProperty(_, key, member) {
         if (isFunction(member.value) && Object.hasOwn(member.value, "isSinonProxy")) uncheckedStubs.add(key);
         if (!("value" in member)) return Reflect.defineProperty(current(), key, member);
-        return storing(part, key, newMember(part, key, member.value), (value) =>
+        return storeMember(part, key, member.value, (value) =>
           Reflect.defineProperty(current(), key, { ...member, value }),
         );
       },
@@ -167,23 +169,6 @@ function noteBorrowing({ name, current }: Part, trap: AnyFunction, key?: Propert
   const services = currentServices();
   if (services === undefined) exposeBetweenRuns(name, current());
   else services.borrowed.expose(name, current());
-}
-
-/** Returns the value to store in a member of a fake. The saved stand-in of that member restores it. */
-function newMember(part: Part, key: string | symbol, value: unknown): unknown {
-  const [members, saved] = [currentServices()?.members, parts.get(value as object)];
-  if (members === undefined || !isObject(value)) return value;
-  const owner = part.current() as object;
-  if (saved?.name === `${part.name}.${String(key)}` && saved.owner() === owner)
-    return members.savedBy(saved.current);
-  const targets = isProxy(value) && saved === undefined ? internalsOf(value).others : [];
-  members.noteReplacement(
-    owner,
-    key,
-    value,
-    targets.some(([, target]) => parts.has(target as object)),
-  );
-  return value;
 }
 
 /** `bind` and `call` must act on the stand-in, and the members of a mock belong to its library. */
@@ -252,13 +237,19 @@ function exposed(part: Part, isElement = false): unknown {
   const handles = partsIn(value).filter(
     (each) => services === undefined || isFunction(each) || isHandle(part, each, services),
   );
-  if (handles.length === 0 || isCollection(value)) {
-    services?.escapes?.noteShown(value, part.name);
-    services?.escapes?.noteShared(value, part.name, part.owner(), part.create);
-  }
-  if (handles.length === 0)
-    return services === undefined ? value : services.callbacks.withOriginals(watched(part, value, services));
-  if (!isCollection(value)) return standIn({ ...part, isIndirect: true });
+  if (handles.length > 0 && !isCollection(value)) return standIn({ ...part, isIndirect: true });
+  if (services === undefined) return handles.length === 0 ? value : viewFor(part, value as Collection);
+  services.escapes?.noteShown(value, part.name);
+  services.escapes?.noteShared(value, part.name, part.owner(), part.create);
+  const shown =
+    handles.length === 0
+      ? services.callbacks.withOriginals(watched(part, value, services))
+      : viewFor(part, value as Collection, services);
+  return services.lists.shown(part.name, value, shown, (given) => withListeners(part, given));
+}
+
+/** Returns a view of a collection whose elements may be parts of the fake. */
+function viewFor(part: Part, value: Collection, services?: Services): object {
   const elementOf = (each: unknown, key: unknown): unknown => {
     const current = oncePerRun(() => {
       const now = part.current() as Map<unknown, unknown>;
@@ -339,21 +330,8 @@ function withListeners(part: Part, given: unknown): unknown {
 
 function forConstructor(part: Part, given: unknown[]): unknown[] {
   const remedies = runningActivation() && currentServices()?.remedies;
-  if (remedies && given.some(isObject)) remedies.hasConstructed = true;
-  return remedies?.has(CONSTRUCTORS) ? given.map((each) => withListeners(part, each)) : given;
-}
-
-/** Returns a value that a function gives to a constructor or a property. A run that watches for escapes wraps its callbacks. */
-function asStored(value: unknown, name: string, root: unknown): unknown {
-  const escapes = runningActivation() && currentServices()?.escapes;
-  return escapes ? escapes.stored(value, { name, roots: [root] }) : value;
-}
-
-/** Changes a property of a fake. A setter is the fake's code, so it must find wrappers in the value. */
-function storing(part: Part, key: PropertyKey, value: unknown, store: (value: unknown) => boolean): boolean {
-  const escapes = runningActivation() && currentServices()?.escapes;
-  const run = (): boolean => store(asStored(value, `${part.name}.${String(key)}`, part.current()));
-  return escapes ? escapes.objects.shared.as("fake", run) : run();
+  const hasRelays = given.some(isObject) && remedies?.uses(CONSTRUCTORS);
+  return hasRelays ? given.map((each) => withListeners(part, each)) : given;
 }
 
 /** Suspends its caller forever: each member and each call returns this object again, so `await` never continues. */

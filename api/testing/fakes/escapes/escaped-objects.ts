@@ -113,7 +113,7 @@ export class EscapedObjects {
     this.makeCall = makeCall;
   }
 
-  /** The code that has started the running code. A library that a listener calls counts as the listener's function. */
+  /** The side to which the running code belongs. A library that a listener calls counts as the listener's function. */
   private get user(): User {
     const { isOver, watcher, inherited, scope } = this.host;
     if (isOver || watcher.isInMethod) return "fake";

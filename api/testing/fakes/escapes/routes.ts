@@ -256,12 +256,15 @@ export class Escapes {
   }
 
   /** Notes the arguments of an operation. Unlike a callback, an async method of an argument's class runs inside the fake. */
-  noteSent(name: string, inputs: readonly unknown[], { copies, others }: Sent): void {
+  noteSent({ name, roots }: Destination, inputs: readonly unknown[], { copies, others }: Sent): void {
     const { objects } = this;
     const shared = [...others].flatMap(([own, sent]) => (own === sent ? [own] : []));
     for (const each of [...copies.values(), ...shared]) if (isObject(each)) objects.noteOwn(each);
     const reason = `${name}(...) gave its object to a method of an argument; pass an async function instead`;
-    for (const input of new Set([...inputs, ...instancesIn(inputs)])) this.watchMethods(input, reason);
+    const instances = instancesIn(inputs);
+    for (const input of new Set([...inputs, ...instances])) this.watchMethods(input, reason);
+    for (const each of instances)
+      if (objects.isOwn(each)) this.storedCallbacks.passed(each, { name: `${name}(...)`, roots });
   }
 
   /** Watches the arguments with which a fake calls the methods of a function's object, such as an observer or a job. */
@@ -272,7 +275,8 @@ export class Escapes {
       if (!isFunction(value) || isProxy(value) || isClass(value)) continue;
       if (host.isCallback(value) || isOfNode(holder)) continue;
       const mayStore = !isAsync(value) && !isHandlerName(key);
-      if (mayStore && value.length === 0) continue;
+      // `StoredCallbacks` has examined the fields, which a fake may compare.
+      if (mayStore && (holder === input || value.length === 0)) continue;
       const apply = (callback: Method, self: unknown, given: unknown[]): unknown =>
         objects.isOwn(self) && !objects.isInFunction
           ? this.invoke({ callback, self, given, reason, side: "argument", mayStore })

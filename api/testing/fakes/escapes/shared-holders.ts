@@ -7,7 +7,7 @@ import { createHook, executionAsyncResource } from "node:async_hooks";
 import { replaceForNow } from "../identity/replace.ts";
 import { childrenOf, isObject } from "../shapes.ts";
 
-/** Each change of user examines the holders that were used last. An older or larger one keeps its wrappers until the run ends. */
+/** These limits bound the cost of switching between a function and a fake. An older or larger holder keeps its wrappers until the run ends. */
 export const HOLDERS_MAX = 16;
 const SIZE_MAX = 100;
 
@@ -53,7 +53,7 @@ export class SharedHolders {
     this.hook.enable();
   }
 
-  /** `forms` has the forms of the current members, if these belong to a function. */
+  /** Starts to follow a holder. If a function has given it to a fake, `forms` has the wrappers of its current listeners. */
   track(holder: object, formOf: FormOf, forms?: ReadonlyMap<unknown, object>): void {
     const entry: Entry = this.entries.get(holder) ?? { holder, formOf, forms: new Map() };
     const wasRecent = this.recent.delete(entry);
@@ -76,7 +76,7 @@ export class SharedHolders {
     }
   }
 
-  /** Calls a fake's method. If that gets an original listener, it probably looks for that listener. */
+  /** Calls a fake's method. A method that gets an original listener probably looks it up, so the holders show it the originals. */
   comparing<Value>(inputs: readonly unknown[], call: () => Value): Value {
     const hasOriginal = [...this.recent].some(({ forms }) => inputs.some((each) => forms.has(each)));
     return hasOriginal ? this.as("body", call) : call();
@@ -85,15 +85,18 @@ export class SharedHolders {
   private handTo(user: User): void {
     if (user === this.user) return;
     this.user = user;
-    for (const entry of [...this.recent])
-      try {
-        if (this.recent.has(entry)) this.prepare(entry, user);
-      } catch {
-        // An exotic member must not fail the test, and an exception in a hook would end the process.
-      }
+    for (const entry of [...this.recent]) if (this.recent.has(entry)) this.prepare(entry, user);
   }
 
   private prepare(entry: Entry, user: User): void {
+    try {
+      this.update(entry, user);
+    } catch {
+      // An exotic holder must not fail the test, and an exception in a hook would end the process.
+    }
+  }
+
+  private update(entry: Entry, user: User): void {
     const { holder, formOf, forms, known } = entry;
     entry.undo?.();
     entry.undo = entry.known = undefined;
@@ -116,6 +119,10 @@ export class SharedHolders {
   end(): void {
     this.hook.disable();
     this.recent.clear();
-    for (const { undo } of this.entries.values()) undo?.();
+    for (const entry of this.entries.values()) {
+      entry.known = undefined;
+      entry.forms.clear();
+      this.prepare(entry, "fake");
+    }
   }
 }

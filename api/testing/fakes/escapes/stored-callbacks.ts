@@ -11,12 +11,15 @@ import { sourceOf } from "../identity/method-source.ts";
 import type { StoredWrappers } from "../identity/stored-wrappers.ts";
 import {
   childrenOf,
+  isBuiltIn,
   isClass,
+  isCollection,
   isFunction,
   isHolder,
   isObject,
   type Method,
   OPTIONS_DEPTH,
+  storedIn,
   tagOf,
 } from "../shapes.ts";
 import { mayUseObjects } from "./callback-source.ts";
@@ -37,6 +40,13 @@ interface Routes {
 const REMOVAL =
   /\b(off|remove|delete|un(subscribe|register|listen|watch|bind)|listenerCount)([A-Z]\w*)?\(\.\.\.\)$/;
 
+/** Lists the members that may be or hold listeners. An emitter keeps its own in a field that starts with an underscore. */
+function candidatesIn(value: object): unknown[] {
+  if (isHolder(value)) return childrenOf(value);
+  const fields = Object.keys(value).flatMap((key) => (key.startsWith("_") ? [] : [storedIn(value, key)]));
+  return fields.filter((each) => isObject(each) && !isProxy(each) && (isFunction(each) || isHolder(each)));
+}
+
 export class StoredCallbacks {
   hasWrapped = false;
   /** For an object's name and a callback's source text, whether that object must get the original. Scans are slow. */
@@ -51,7 +61,7 @@ export class StoredCallbacks {
     this.routes = routes;
   }
 
-  /** Returns the value to give to the fake. A list or an object of options keeps its identity, unless it is frozen. */
+  /** Returns the value to give to the fake. An object keeps its identity, unless it is frozen. */
   passed(
     value: unknown,
     to: Destination,
@@ -60,16 +70,17 @@ export class StoredCallbacks {
   ): unknown {
     if (!isObject(value) || isProxy(value)) return value;
     if (isFunction(value)) return this.mayWrap(value, to) ? this.wrapperOf(value, to) : value;
-    if (depth === 0 || !isHolder(value) || seen.has(value)) return value;
     if (this.copies.has(value)) return this.copies.get(value);
+    if (depth === 0 || seen.has(value) || (isBuiltIn(value) && !isCollection(value))) return value;
     seen.add(value);
     // A module's exports cannot change, and a test runner may provide them through getters.
     const holder = tagOf(value) === "Module" ? Object.freeze({ ...value }) : value;
     const forms = new Map<unknown, object>();
-    for (const member of childrenOf(holder)) {
+    for (const member of candidatesIn(holder)) {
       const form = this.passed(member, to, depth - 1, seen);
       if (!Object.is(form, member)) forms.set(member, form as object);
     }
+    if (forms.size === 0 && !isHolder(holder)) return value;
     if (!Object.isFrozen(holder) || types.isMap(holder))
       this.routes.track(holder, { ...to, roots: [holder, ...to.roots], added: to.added ?? {} }, forms);
     // The body could not remove a copy from a fake that all runs share.

@@ -5,7 +5,8 @@
 
 import type { Activation } from "../../../../models/async/activation.ts";
 import { hasHiddenState } from "../../../../models/system/isolation/detached-copy.ts";
-import { type Collection, isCollection, isFunction, isObject, type Method, viewOf } from "../shapes.ts";
+import { viewOf } from "../collection-view.ts";
+import { type Collection, isCollection, isFunction, isObject, type Method } from "../shapes.ts";
 import { adoptingTrap, type Trap } from "./adoption.ts";
 import { callsParameter, type Handling, sourceOf } from "./method-source.ts";
 
@@ -30,7 +31,7 @@ export interface Destination {
   readonly name: string;
   /** The method and its object, from which a scan can find the stored callback. */
   readonly roots: readonly unknown[];
-  /** Set if a function has itself put the callback into the first root. It has the function that creates the fake, if that root is the fake's. */
+  /** Set if a function has added the callback directly to a list among the roots. `create` is set if that list belongs to a fake. */
   readonly added?: { readonly create?: () => unknown };
 }
 

@@ -32,7 +32,8 @@ function changeValues(holder: object, change: (value: unknown) => unknown): void
   if (types.isMap(holder))
     for (const [key, value] of holder) {
       const changed = change(value);
-      if (!Object.is(changed, value)) holder.set(key, changed);
+      // The map's own `set` may reorder its entries, or throw because Immer has frozen the map.
+      if (!Object.is(changed, value)) Map.prototype.set.call(holder, key, changed);
     }
   for (const key of Reflect.ownKeys(holder)) {
     const { value } = Reflect.getOwnPropertyDescriptor(holder, key)!;

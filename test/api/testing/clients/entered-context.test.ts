@@ -98,7 +98,11 @@ test.each([
 ])("a value from %s", async (_, sharesAsyncContext, expected) => {
   const client = external("client", createClient, { sharesAsyncContext });
   const functions = {
-    first: () => client.logIn("ann").then(() => client.user()),
+    async first() {
+      await client.user();
+      await client.logIn("ann");
+      return client.user();
+    },
     second: async () => [read(), await client.user()],
   };
   const results = await runOnce(functions, async (cluster) => [

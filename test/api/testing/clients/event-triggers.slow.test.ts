@@ -109,7 +109,11 @@ test.each(Object.keys(TRIGGERS))(
         if (failure !== undefined || !mayWarn) expect(failure?.message).toMatch(/charges: expected 2/);
         else expect(warn.mock.calls.join("\n")).toMatch(/jobs\.charge\(\.\.\.\) gets no faults/);
         await check(() => "order");
-        if (!mayWarn) expect(warn.mock.calls.join("\n")).not.toMatch(/gets no faults/);
+        // If the reply to `subscribe` is lost, the function ends, and its async listener later runs without it.
+        const isLeftOver = ([text]) =>
+          shape.way === "async listener" && text.startsWith("The callback of jobs.subscribe");
+        const others = warn.mock.calls.filter((each) => !isLeftOver(each));
+        if (!mayWarn) expect(others.join("\n")).not.toMatch(/gets no faults/);
       }),
       OPTIONS,
     ),

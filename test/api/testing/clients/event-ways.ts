@@ -34,6 +34,18 @@ export function createJobs() {
     },
     observe: (observer) => void jobs.on("done", (event) => observer.next(event)),
     target: new EventTarget(),
+    hooks: { done: [] },
+    watchers: new Set([() => {}]),
+    slots: {},
+    routes: [],
+    Worker: class {
+      constructor(process) {
+        jobs.on("done", process);
+      }
+    },
+    route(handlers) {
+      jobs.routes.push({ handle: (event) => (handlers.done ?? [...handlers.values()][0])(event) });
+    },
     async consume({ topics }) {
       for (const { handlers } of topics) jobs.once("done", handlers.done);
     },
@@ -54,6 +66,8 @@ export function createJobs() {
       jobs.emit("done", { amount: 7 });
       jobs.target.dispatchEvent(new CustomEvent("done", { detail: { amount: 7 } }));
       jobs.ondone?.({ amount: 7 });
+      const listeners = [jobs.hooks.done, [...jobs.watchers], Object.values(jobs.slots)].flat();
+      for (const each of [...listeners, ...jobs.routes.map(({ handle }) => handle)]) each({ amount: 7 });
       done.resolve({ amount: 7 });
     },
     finish: async () => jobs.announce(),
@@ -111,6 +125,14 @@ export const WAYS = {
     await jobs.consume({ topics: [{ handlers: { done: resolve } }] });
     return { promise };
   },
+  worker: (jobs) => ({ promise: new Promise((resolve) => new jobs.Worker(resolve)) }),
+  "fake's list": (jobs) => ({ promise: new Promise((resolve) => jobs.hooks.done.push(resolve)) }),
+  "fake's set": (jobs) => ({ promise: new Promise((resolve) => jobs.watchers.add(resolve)) }),
+  "fake's dictionary": (jobs) => ({ promise: new Promise((resolve) => (jobs.slots.done = resolve)) }),
+  "fake's records": (jobs) => ({ promise: new Promise((handle) => jobs.routes.push({ handle })) }),
+  map: (jobs) => ({ promise: new Promise((resolve) => jobs.route(new Map([["done", resolve]]))) }),
+  set: (jobs) => ({ promise: new Promise((resolve) => jobs.route(new Set([resolve]))) }),
+  dictionary: (jobs) => ({ promise: new Promise((done) => jobs.route({ __proto__: null, done })) }),
   ...Object.fromEntries(Object.keys(SOCKETS).map((kind) => [`socket: ${kind}`, connected(kind)])),
   "stored promise": (jobs) => ({ promise: jobs.state.done }),
 };

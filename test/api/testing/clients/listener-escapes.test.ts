@@ -10,7 +10,7 @@ import { wait } from "./event-ways.ts";
 beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
 afterEach(() => void vi.restoreAllMocks());
 
-const numRuns = Number(process.env.ESCAPE_RUNS ?? 300);
+const numRuns = Number(process.env.ESCAPE_RUNS ?? 400);
 const warnings = () => console.warn.mock.calls.flat();
 const subjects = () => warnings().map((text) => text.split(" gets no faults")[0]);
 const keyOf = (object) => fc.constantFrom(...Object.keys(object));
@@ -24,6 +24,7 @@ class Message {
   async ack() {
     this.#record();
   }
+  async touch() {}
   text() {
     return "hello";
   }
@@ -31,12 +32,130 @@ class Message {
 
 const SHAPES = {
   class: (record) => new Message(record),
-  literal: (record) => ({ ack: async () => record(), text: () => "hello" }),
-  promises: (record) => ({ ack: () => Promise.resolve(record()), text: () => "hello" }),
+  literal: (record) => ({ ack: async () => record(), async touch() {}, text: () => "hello" }),
+  promises: (record) => ({ ack: () => Promise.resolve(record()), async touch() {}, text: () => "hello" }),
+};
+
+/** A function gives the fake an object, in which `find` looks up the listener for each message. */
+const given = (holderFor, find) => [
+  (source) => ({ route: (holder) => void source.on("message", (message) => find(holder)(message)) }),
+  (bus, listener) => bus.route(holderFor(listener)),
+];
+
+/** A function adds its listener directly to the fake's data. */
+const added = (createHolder, add, list) => [
+  (source) => {
+    const holder = createHolder();
+    source.on("message", (message) => list(holder).map((listener) => listener(message)));
+    return { holder };
+  },
+  (bus, listener) => void add(bus.holder, listener),
+];
+
+class Consumer {
+  constructor(listener) {
+    this.listeners = { all: () => listener };
+  }
+  consume(message) {
+    return this.listeners.all()(message);
+  }
+}
+
+const valuesOf = (collection) => [...collection.values()];
+const firstOf = (collection) => valuesOf(collection)[0];
+const consumeOf = ([consumer]) => consumer.consume.bind(consumer);
+/** The fake's own listener, whose call belongs to the operation. */
+const ownListener = (message) => void message.touch();
+
+const HOLDERS = {
+  map: given((listener) => new Map([["jobs", listener]]), firstOf),
+  set: given((listener) => new Set([listener]), firstOf),
+  "frozen list in frozen options": given(
+    (listener) => Object.freeze({ all: Object.freeze([listener]) }),
+    ({ all }) => all[0],
+  ),
+  dictionary: given(
+    (jobs) => ({ __proto__: null, jobs }),
+    ({ jobs }) => jobs,
+  ),
+  "list of instances": given((listener) => [new Consumer(listener)], consumeOf),
+  "field of an instance": given(
+    (listener) =>
+      new (class {
+        topics = { jobs: listener };
+      })(),
+    ({ topics }) => topics.jobs,
+  ),
+  "function in an instance": given(
+    (listener) =>
+      new (class {
+        consume = listener;
+      })(),
+    ({ consume }) => consume,
+  ),
+  "filled later": [
+    given(undefined, firstOf)[0],
+    (bus, listener) => {
+      const routes = new Map();
+      bus.route(routes);
+      routes.set("jobs", listener);
+    },
+  ],
+  "setter of options": [
+    (source) => ({
+      consumer: {
+        async start() {},
+        set options({ handle }) {
+          source.on("message", handle);
+        },
+      },
+    }),
+    (bus, handle) => void (bus.consumer.options = { handle }),
+  ],
+  push: added(Array, (list, listener) => list.push(listener), valuesOf),
+  "push after the fake's listener": added(
+    () => [ownListener],
+    (list, listener) => list.push(listener),
+    valuesOf,
+  ),
+  "index of a nested list": added(
+    () => ({ jobs: [] }),
+    ({ jobs }, listener) => (jobs[0] = listener),
+    ({ jobs }) => jobs,
+  ),
+  "new record": added(
+    Array,
+    (list, handle) => list.push({ topic: "jobs", handle }),
+    (list) => list.map(({ handle }) => handle),
+  ),
+  "Set.add": added(
+    () => new Set([ownListener]),
+    (set, listener) => set.add(listener),
+    valuesOf,
+  ),
+  "Map.set": added(
+    () => new Map(),
+    (map, listener) => map.set("jobs", listener),
+    valuesOf,
+  ),
+  "Object.assign": added(Object, (slots, jobs) => Object.assign(slots, { jobs }), Object.values),
+  "list that was read earlier": [
+    (source) => {
+      const list = [];
+      source.on("message", (message) => list.map((listener) => listener(message)));
+      return { list, open: async () => void list.push(ownListener) };
+    },
+    async (bus, listener) => {
+      const { list } = bus;
+      await bus.open();
+      list.push(listener);
+    },
+  ],
 };
 
 /** Each has the members with which a fake offers the events of `source`, and the code with which a function subscribes. */
 const WAYS = {
+  ...HOLDERS,
   emitter: [(source) => ({ source }), (bus, listener) => bus.source.on("message", listener)],
   "after a removal": [
     (source) => ({

@@ -1,0 +1,51 @@
+/** Shows a fake's collection with other elements, such as stand-ins. A change of the view acts on the collection. */
+
+import { isProxy } from "../../../sim/structures/plain-data.ts";
+import { type Collection, isFunction, isObject, type Method, tagOf } from "./shapes.ts";
+
+/** Returns the form in which the view shows an element. */
+type Show = (each: unknown, key: unknown) => unknown;
+
+/** Translates between the keys of a collection and those of its view. */
+interface Keys {
+  stored(shown: unknown): unknown;
+  shown(stored: unknown): unknown;
+}
+
+export const viewOf = (
+  collection: Collection,
+  show: Show,
+  keys: Keys = { stored: (key) => key, shown: (key) => key },
+): object => (Array.isArray(collection) ? arrayView(collection, show) : keyedView(collection, show, keys));
+
+function arrayView(array: unknown[], show: Show): object {
+  /** `splice` and `sort` move the elements that they have read, and must not leave stand-ins in the array. */
+  const elements = new Map<unknown, unknown>();
+  // A proxy must show the elements of a frozen target unchanged.
+  return new Proxy(Object.isFrozen(array) ? [...array] : array, {
+    set: (target, key, value) => Reflect.set(target, key, elements.get(value) ?? value),
+    get(_, key, view) {
+      const member: unknown = Reflect.get(array, key);
+      // Code that has added an element itself looks for that element, and not for its stand-in.
+      if (/^(includes|indexOf|lastIndexOf)$/.test(String(key)))
+        return (...given: unknown[]) =>
+          (member as Method).apply(array.includes(given[0]) ? array : view, given);
+      if (!Object.hasOwn(array, key)) return member;
+      const shown = show(member, key);
+      if (isObject(shown) && isProxy(shown)) elements.set(shown, member);
+      return shown;
+    },
+  });
+}
+
+const keyedView = (collection: Map<unknown, unknown> | Set<unknown>, show: Show, keys: Keys): object =>
+  new Proxy(collection, {
+    get(_, key) {
+      const member: unknown = Reflect.get(collection, key);
+      if (!isFunction(member) || key === "constructor") return member;
+      if (/^(set|add|has|delete|clear)$/.test(String(key)))
+        return (shown: unknown, value: unknown) => member.call(collection, keys.stored(shown), value);
+      const mapped = new Map([...collection.entries()].map(([at, each]) => [keys.shown(at), show(each, at)]));
+      return member.bind(tagOf(collection) === "Map" ? mapped : new Set(mapped.values()));
+    },
+  });
