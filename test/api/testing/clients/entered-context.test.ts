@@ -11,6 +11,8 @@ beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
 afterEach(() => void vi.restoreAllMocks());
 
 const user = new AsyncLocalStorage();
+// Node.js 22 tracks promises only after a storage's first use, and would leak the first value of the reference run.
+user.enterWith(undefined);
 const read = () => user.getStore() ?? "nobody";
 const inNewContext = (code) => new AsyncResource("Process").runInAsyncScope(code);
 
