@@ -187,7 +187,12 @@ export class Services {
     this.order = new CallOrder(learnt, this.earlyTurns, (caller, requests) =>
       survivingRequests(monitor, caller, requests),
     );
-    this.returned = new ReturnedCallbacks(this.callbacks, this.stored.locator, learnt);
+    this.returned = new ReturnedCallbacks(
+      this.callbacks,
+      this.stored.locator,
+      learnt,
+      () => this.watcher.isInFake,
+    );
     this.strays = new StrayCalls(
       learnt,
       () => trace.executions.some(({ scope }) => scope !== undefined),

@@ -37,10 +37,17 @@ export class ReturnedCallbacks {
   private readonly references = new Map<Reader, References>();
   private readonly callbacks: Callbacks;
   private readonly locator: Locator;
+  private readonly isInFake: () => boolean;
   /** The facts that all runs of the test share. A new entry makes the current run repeat. */
   private readonly learnt: Map<string, readonly PropertyKey[]>;
 
-  constructor(callbacks: Callbacks, locator: Locator, learnt: ReturnedCallbacks["learnt"]) {
+  constructor(
+    callbacks: Callbacks,
+    locator: Locator,
+    learnt: ReturnedCallbacks["learnt"],
+    isInFake: () => boolean,
+  ) {
+    this.isInFake = isInFake;
     this.callbacks = callbacks;
     this.locator = locator;
     this.learnt = learnt;
@@ -79,11 +86,12 @@ export class ReturnedCallbacks {
       ((isElement || this.ofBody.has(value)) && this.referencesOf("functions").reachable.has(value));
     const isLocal = !isCallback && this.isComparedLocal(value);
     if (!isCallback && !isLocal && !this.isNamedBy("functions", value)) return undefined;
-    if (isCallback && (isElement || isIndirect) && mayFail?.(service) === false) return callback;
+    if ((isLocal || (isCallback && (isElement || isIndirect))) && mayFail?.(service) === false)
+      return callback;
     if (callbacks.isBypassed(callback)) return this.bypassed(callback);
     const isCompared = isLocal || this.referencesOf("functions").compared.has(callback);
     const mayLend = isCompared || (isCallback && mayFail === undefined);
-    if (mayLend && this.mayRiskCall(name) && this.lends(callback)) return callback;
+    if (mayLend && this.mayRiskCall(name) && this.lends(callback, isLocal)) return callback;
     this.hide(callback, name, { isCompared, mayBeMethod: !isCallback });
     return undefined;
   }
@@ -105,12 +113,14 @@ export class ReturnedCallbacks {
   }
 
   /** Whether the test may have the original. A function's call must be an operation, so the first one repeats the run with a stand-in. */
-  private lends(callback: Method): boolean {
+  private lends(callback: Method, isLocal = false): boolean {
     const isCalled = `a function calls ${sourceOf(callback)}`;
+    // A fake's synchronous method calls a listener in the function's turn.
+    const isByFunction = (): boolean => runningActivation() !== undefined && !(isLocal && this.isInFake());
     return (
       !this.learnt.has(isCalled) &&
       !mayBeClient(callback) &&
-      noticeCalls(callback, () => void (runningActivation() && this.learnt.set(isCalled, [])))
+      noticeCalls(callback, () => void (isByFunction() && this.learnt.set(isCalled, [])))
     );
   }
 

@@ -106,6 +106,9 @@ const createBus = () => ({
   list: [],
   routes: new Map(),
   slots: {},
+  deliver() {
+    return this.list.map((listener) => listener(newMessage()));
+  },
   async publish() {
     for (const listener of [...this.list, ...this.routes.values(), ...Object.values(this.slots)])
       await listener(newMessage());
@@ -119,6 +122,14 @@ test.each([
       const listener = (message) => message.text();
       await bus.publish(void bus.list.push(listener));
       return bus.list.filter((each) => each !== listener).length === 0;
+    },
+  ],
+  [
+    "a list that a synchronous method calls",
+    async (bus) => {
+      const listener = (message) => message.text();
+      await bus.publish(void bus.list.push(listener));
+      return bus.list[0] === listener && bus.deliver().length === 1;
     },
   ],
   [
@@ -140,9 +151,10 @@ test.each([
   ],
 ])("a function recognises its local listener through %s", async (_, use) => {
   const bus = external("bus", createBus);
-  const body = async (cluster) => expect(await cluster.call("f")).toBe(true);
-  await checkEveryFault({ f: () => use(bus) }, body, RUNS);
+  const body = vi.fn(async (cluster) => expect(await cluster.call("f")).toBe(true));
+  const { runs } = await checkEveryFault({ f: () => use(bus) }, body, RUNS);
   await runOnce({ f: () => use(bus) }, body);
+  expect(body).toHaveBeenCalledTimes(runs + 1);
   expect(subjects()).toEqual([]);
 });
 
