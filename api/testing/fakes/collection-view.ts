@@ -18,9 +18,12 @@ export const viewOf = (
   keys: Keys = { stored: (key) => key, shown: (key) => key },
 ): object => (Array.isArray(collection) ? arrayView(collection, show) : keyedView(collection, show, keys));
 
+/** For each array, the elements behind its stand-ins. Code that moves an element, as `splice` does, must not leave a stand-in there. */
+const elementsOf = new WeakMap<unknown[], WeakMap<object, unknown>>();
+
 function arrayView(array: unknown[], show: Show): object {
-  /** `splice` and `sort` move the elements that they have read, and must not leave stand-ins in the array. */
-  const elements = new Map<unknown, unknown>();
+  const elements = elementsOf.get(array) ?? new WeakMap<object, unknown>();
+  elementsOf.set(array, elements);
   // A proxy must show the elements of a frozen target unchanged.
   return new Proxy(Object.isFrozen(array) ? [...array] : array, {
     set: (target, key, value) => Reflect.set(target, key, elements.get(value) ?? value),

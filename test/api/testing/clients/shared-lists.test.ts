@@ -327,20 +327,22 @@ test("a function that awaits an added listener still gets operations for the fak
   expect((await checkEveryFault({ f }, callF, RUNS)).operations).toBe(2);
 });
 
-test("a function that takes a connection out of a list leaves the others as they are", async () => {
+test("a function that reorders a list of connections leaves no stand-in there", async () => {
   const pool = external("pool", () => {
     const connections = ["a", "b", "c"].map((name) => ({ query: async () => name }));
     const idle = [...connections];
     return { idle, order: async () => idle.map((each) => connections.indexOf(each)) };
   });
   async function f() {
-    const answer = await pool.idle.shift().query();
+    const connection = pool.idle.shift();
+    const answer = await connection.query();
     pool.idle.reverse();
+    pool.idle.push(connection);
     return [answer, await pool.order()];
   }
   await checkEveryFault(
     { f },
-    async (cluster) => expect(await cluster.call("f")).toEqual(["a", [2, 1]]),
+    async (cluster) => expect(await cluster.call("f")).toEqual(["a", [2, 1, 0]]),
     RUNS,
   );
 });
