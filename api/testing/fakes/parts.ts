@@ -1,9 +1,9 @@
 /** The parts of a fake that have stand-ins, and the rules that tell such a part from data. */
 
 import { runningScope } from "../../../models/async/scope.ts";
-import { usesRelays } from "./listeners.ts";
+import { usesRelays } from "./events/listeners.ts";
+import { PROMISES, STREAMS } from "./events/remedies.ts";
 import type { Callee } from "./operation.ts";
-import { PROMISES, STREAMS } from "./remedies.ts";
 import { currentServices, latestCallbacks, type Services, wasGiven } from "./services.ts";
 import {
   isEmitter,

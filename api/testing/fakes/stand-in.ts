@@ -12,8 +12,9 @@ import { CLASS_KEYS, exposeBetweenRuns, mayBorrow } from "./borrowed-methods.ts"
 import { viewOf } from "./collection-view.ts";
 import { asConnection, beginsTransaction } from "./connections.ts";
 import { unwrapped } from "./escapes/escaped-objects.ts";
+import { withRelays } from "./events/listeners.ts";
+import { CONSTRUCTORS } from "./events/remedies.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
-import { withRelays } from "./listeners.ts";
 import { CallbackStyle, callsBackEntry, noteCall, noticingHandler } from "./node-callbacks.ts";
 import { FRAMES, Operation } from "./operation.ts";
 import { entryOfCall, noticeMisreads } from "./overloads.ts";
@@ -32,7 +33,6 @@ import {
   watched,
   watchedForBody,
 } from "./parts.ts";
-import { CONSTRUCTORS } from "./remedies.ts";
 import type { AnyFunction } from "./running-code.ts";
 import {
   currentServices,

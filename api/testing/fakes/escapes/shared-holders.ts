@@ -11,10 +11,10 @@ import { childrenOf, isObject } from "../shapes.ts";
 export const HOLDERS_MAX = 16;
 const SIZE_MAX = 100;
 
-/** The types of resources whose code continues that of their creator. Other resources only carry an async context. */
+/** A callback of these async resources belongs to the code that created the resource. `inTurn` creates a `Turn` for each event loop turn. */
 const CONTINUATION = /^(PROMISE|TickObject|Microtask|SimulatedTimeout|Turn)$/;
 
-/** The code that can use the holders now. A function's listeners count as that function. */
+/** The owner of the running code. A function's listener belongs to that function, even if a fake calls it. */
 export type User = "function" | "body" | "fake";
 
 /** Returns the form in which the fake gets a member that a function has added. */
@@ -25,7 +25,7 @@ interface Entry {
   readonly formOf: FormOf;
   /** The wrapper of each listener, and the copy of each frozen object that has listeners. */
   readonly forms: Map<unknown, object>;
-  /** While a function's code runs, the members that the holder had before. */
+  /** Set while a function's code runs. A member that is not in this set has been added by that function. */
   known?: ReadonlySet<unknown> | undefined;
   /** Puts the originals back. */
   undo?: (() => void) | undefined;

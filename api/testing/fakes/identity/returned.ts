@@ -115,7 +115,7 @@ export class ReturnedCallbacks {
   /** Whether the test may have the original. A function's call must be an operation, so the first one repeats the run with a stand-in. */
   private lends(callback: Method, isLocal = false): boolean {
     const isCalled = `a function calls ${sourceOf(callback)}`;
-    // A fake's synchronous method calls a listener in the function's turn.
+    // A fake's synchronous method runs in the function's turn, but its call of a listener is not the function's.
     const isByFunction = (): boolean => runningActivation() !== undefined && !(isLocal && this.isInFake());
     return (
       !this.learnt.has(isCalled) &&

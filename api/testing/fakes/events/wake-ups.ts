@@ -1,10 +1,10 @@
 /** Wakes a function that has got work from another event loop. It would otherwise sleep until its next timer or reply. */
 
-import type { Handover, Scope } from "../../../models/async/scope.ts";
-import { SLEEP, type WorkerState } from "../../../models/nightcore/worker/state.ts";
-import type { OperationTrace } from "../../../models/system/operations/trace.ts";
-import type { Simulation } from "../../../sim/simulation.ts";
-import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
+import type { Handover, Scope } from "../../../../models/async/scope.ts";
+import { SLEEP, type WorkerState } from "../../../../models/nightcore/worker/state.ts";
+import type { OperationTrace } from "../../../../models/system/operations/trace.ts";
+import type { Simulation } from "../../../../sim/simulation.ts";
+import { MILLISECOND, type Nanos } from "../../../../sim/units.ts";
 
 const WAKE_UP = "wake a function";
 

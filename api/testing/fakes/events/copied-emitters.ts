@@ -4,9 +4,9 @@
  * equal to its original.
  */
 
-import type { Destination } from "./identity/callbacks.ts";
-import { has, isFunction, isSlotOfSocket, type Method, partsIn, subscribingMethodsOf } from "./shapes.ts";
-import type { Watcher } from "./watcher.ts";
+import type { Destination } from "../identity/callbacks.ts";
+import { has, isFunction, isSlotOfSocket, type Method, partsIn, subscribingMethodsOf } from "../shapes.ts";
+import type { Watcher } from "../watcher.ts";
 
 const SUBSCRIBING: readonly string[] = [
   "on",

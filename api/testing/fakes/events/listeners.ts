@@ -4,20 +4,18 @@
  */
 
 import { AsyncLocalStorage, createHook } from "node:async_hooks";
-import { type Activation, runningActivation } from "../../../models/async/activation.ts";
-import { runningScope } from "../../../models/async/scope.ts";
-import { sleep } from "../../../models/boki/client/log-api.ts";
-import type { FunctionSteps } from "../../../models/functions/requests.ts";
-import { type TracedCall, tracedCall } from "../../../models/system/operations/trace.ts";
-import { isBug, lostListeners } from "../../../models/system/user-code/error-details.ts";
-import type { InContext } from "../../../scenarios/sandbox/async-context.ts";
-import { isProxy } from "../../../sim/structures/plain-data.ts";
-import { type Nanos, SECOND } from "../../../sim/units.ts";
-import { sourceOf } from "./identity/method-source.ts";
-import { listenersIn } from "./listener-lists.ts";
-import { disconnection, type Operation, outcomeOf } from "./operation.ts";
-import { LISTENERS, listRemedy, type WakingListener } from "./remedies.ts";
-import { ONE_WAY_NANOS, type Services } from "./services.ts";
+import { type Activation, runningActivation } from "../../../../models/async/activation.ts";
+import { runningScope } from "../../../../models/async/scope.ts";
+import { sleep } from "../../../../models/boki/client/log-api.ts";
+import type { FunctionSteps } from "../../../../models/functions/requests.ts";
+import { type TracedCall, tracedCall } from "../../../../models/system/operations/trace.ts";
+import { isBug, lostListeners } from "../../../../models/system/user-code/error-details.ts";
+import type { InContext } from "../../../../scenarios/sandbox/async-context.ts";
+import { isProxy } from "../../../../sim/structures/plain-data.ts";
+import { type Nanos, SECOND } from "../../../../sim/units.ts";
+import { sourceOf } from "../identity/method-source.ts";
+import { disconnection, type Operation, outcomeOf } from "../operation.ts";
+import { ONE_WAY_NANOS, type Services } from "../services.ts";
 import {
   has,
   implementationOf,
@@ -32,7 +30,9 @@ import {
   methodsOf,
   OBSERVER_METHODS,
   OPTIONS_DEPTH,
-} from "./shapes.ts";
+} from "../shapes.ts";
+import { listenersIn } from "./listener-lists.ts";
+import { LISTENERS, listRemedy, type WakingListener } from "./remedies.ts";
 
 /** A function is stuck if it gets no event for this time, which outlasts every long fault. */
 const PATIENCE_NANOS: Nanos = 3 * 3600 * SECOND;

@@ -3,8 +3,8 @@
  * test gets one only after a run in which a function could not continue without it.
  */
 
-import type { Outcome } from "../../../models/system/operations/trace.ts";
-import type { TestDeployment } from "../deployment.ts";
+import type { Outcome } from "../../../../models/system/operations/trace.ts";
+import type { TestDeployment } from "../../deployment.ts";
 
 /** The entries of `learnt`. */
 export const PROMISES = "functions await stored promises";

@@ -1,9 +1,9 @@
 /** Lets a function await the event of a listener that it adds directly to a fake's list, as in `bus.handlers.push(resolve)`. */
 
-import { runningScope } from "../../../models/async/scope.ts";
-import { isProxy } from "../../../sim/structures/plain-data.ts";
+import { runningScope } from "../../../../models/async/scope.ts";
+import { isProxy } from "../../../../sim/structures/plain-data.ts";
+import { childrenOf, isCollection, isFunction, isHolder, isObject, OPTIONS_DEPTH } from "../shapes.ts";
 import { listRemedy, type Remedies } from "./remedies.ts";
-import { childrenOf, isCollection, isFunction, isHolder, isObject, OPTIONS_DEPTH } from "./shapes.ts";
 
 /** The methods of arrays, maps and sets that store an argument or look it up. */
 const WITH_LISTENER = /^(push|unshift|splice|includes|indexOf|lastIndexOf|add|set|has|delete)$/;
@@ -48,7 +48,7 @@ function relayingView(list: object, withRelays: WithRelays): object {
   });
 }
 
-/** A view cannot be cloned, so a list gets one only after a run in which a listener has appeared in that list. */
+/** `structuredClone` rejects a proxy, so a function gets one for a list only if an earlier run has added a listener to that list. */
 export class ListenerLists {
   /** For each name, the list that a function has read last, and the listeners that it had then. */
   private readonly lists = new Map<string, { readonly list: object; readonly known: readonly unknown[] }>();
