@@ -1,13 +1,15 @@
 /**
  * Notices when an operation's method reads an `AsyncLocalStorage` in which its caller has another value. A real client would see that
  * value, as an ORM sees the current tenant, but a real server would not. Only the option `sharesAsyncContext` can tell them apart.
+ * It also notices when a caller reads a storage in which a method has entered another value.
  */
 
 import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
+import { type Activation, runningActivation } from "../../../models/async/activation.ts";
 import { type InContext, OwnStorage } from "../../../scenarios/sandbox/async-context.ts";
 import { isSandboxStorage } from "../../../scenarios/sandbox/sandbox.ts";
 import type { Replacements } from "./replacements.ts";
-import { type AnyFunction, fileOf, runningFrames } from "./running-code.ts";
+import { fileOf, runningFrames } from "./running-code.ts";
 import type { Method } from "./shapes.ts";
 
 /** The parts of a `Callee` that a warning needs. */
@@ -24,17 +26,46 @@ interface Call {
   readonly start: AsyncResource;
 }
 
-function warningFor({ name, service, sharesAsyncContext }: Reader): string {
+/** The parts of an `Operation` that decide which values its method sees. */
+interface Caller {
+  readonly activation: Activation;
+  readonly hasCallersContext: boolean;
+}
+
+interface ReturnedCall extends Call {
+  /** Has the values with which the method reached its first `await`. */
+  readonly end: AsyncResource;
+}
+
+/** The operations of one function. For each storage, it has the number of them that were examined, and the last that entered a value. */
+interface History {
+  readonly calls: ReturnedCall[];
+  readonly storages: Map<object, { checked: number; entering?: ReturnedCall }>;
+}
+
+interface Warning {
+  readonly service: string;
+  readonly text: string;
+}
+
+function hiddenValue({ name, service, sharesAsyncContext }: Reader): Warning {
   const advice = sharesAsyncContext
     ? "The fake began this transaction's callback for another call, so set the value outside the transaction."
     : `Give external("${service}", ...) the option { sharesAsyncContext: true } if the real client sees that value, as an ORM does. If the fake is a server, set that option to false.`;
-  return `${name}(...) reads an AsyncLocalStorage, but does not see its caller's value, so the result of the test can be wrong. ${advice}`;
+  const text = `${name}(...) reads an AsyncLocalStorage, but does not see its caller's value, so the result of the test can be wrong. ${advice}`;
+  return { service, text };
 }
 
+const lostValue = ({ name, service }: Reader): Warning => ({
+  service,
+  text: `${name}(...) sets an AsyncLocalStorage with enterWith, but its caller does not see that value, so the result of the test can be wrong. Set the value in the function or in a synchronous method. If the fake is a server, give external("${service}", ...) the option { sharesAsyncContext: false }.`,
+});
+
 export class ContextReads {
-  /** For each service, a warning about the first read that has missed a caller's value. */
+  /** For each service, a warning about the first read that has missed a value. */
   readonly warnings: Map<string, string> = new Map();
   private readonly calls = new WeakMap<object, Call>();
+  private readonly histories = new WeakMap<Activation, History>();
   private readonly replacements: Replacements;
   private readonly runningCall: OwnStorage<object>;
   private isWatching = false;
@@ -44,15 +75,32 @@ export class ContextReads {
     this.runningCall = runningCall;
   }
 
-  /** Call it when the method of an operation begins without its caller's values. */
-  watch(operation: object, reader: Reader, inCaller: InContext): void {
-    if (reader.sharesAsyncContext === false) return;
-    this.calls.set(operation, { reader, inCaller, start: new AsyncResource("MethodStart") });
+  /** Runs the method of an operation until its first `await`. */
+  call<Value>(operation: Caller, reader: Reader, inCaller: InContext, method: () => Value): Value {
+    if (reader.sharesAsyncContext === false) return method();
+    this.watchReads();
+    const call = { reader, inCaller, start: new AsyncResource("MethodStart") };
+    if (!operation.hasCallersContext) this.calls.set(operation, call);
+    try {
+      return method();
+    } finally {
+      const history: History = this.histories.get(operation.activation) ?? { calls: [], storages: new Map() };
+      this.histories.set(operation.activation, history);
+      history.calls.push({ ...call, end: new AsyncResource("MethodReturn") });
+    }
+  }
+
+  private watchReads(): void {
     if (this.isWatching) return;
     this.isWatching = true;
     const apply = (getStore: Method, storage: object): unknown => {
       const read = (): unknown => getStore.call(storage);
-      if (!(storage instanceof OwnStorage) && !isSandboxStorage(storage)) this.check(read, apply);
+      const isOfUser = !(storage instanceof OwnStorage) && !isSandboxStorage(storage);
+      const warning = isOfUser ? this.warningFor(storage, read) : undefined;
+      if (warning === undefined || this.warnings.has(warning.service)) return read();
+      // `AsyncLocalStorage.run` reads the value that it is about to replace, which is not a use of that value.
+      if (!runningFrames(1, apply).some((frame) => fileOf(frame).startsWith("node:")))
+        this.warnings.set(warning.service, warning.text);
       return read();
     };
     // Node.js has no list of its storages, so only the class can show a read. A scan for stored callbacks does not enter a proxy's traps.
@@ -60,14 +108,31 @@ export class ContextReads {
     this.replacements.replace(prototype, "getStore", "value", new Proxy(prototype.getStore, { apply }));
   }
 
-  private check(read: () => unknown, trap: AnyFunction): void {
-    const call = this.calls.get(this.runningCall.getStore()!);
-    if (call === undefined || this.warnings.has(call.reader.service)) return;
-    const [value, ofCaller] = [read(), call.inCaller(read)];
-    if (ofCaller === undefined || Object.is(ofCaller, value)) return;
-    if (!Object.is(call.start.runInAsyncScope(read), value)) return;
-    // `AsyncLocalStorage.run` reads the value that it is about to replace, which is not a use of that value.
-    if (runningFrames(1, trap).some((frame) => fileOf(frame).startsWith("node:"))) return;
-    this.warnings.set(call.reader.service, warningFor(call.reader));
+  private warningFor(storage: object, read: () => unknown): Warning | undefined {
+    const [value, call] = [read(), this.calls.get(this.runningCall.getStore()!)];
+    // The fake has set this value itself.
+    if (call !== undefined && !Object.is(call.start.runInAsyncScope(read), value)) return undefined;
+    const ofCaller = call === undefined ? value : call.inCaller(read);
+    // In plain Node.js, a method runs in its caller's turn until its first `await`, so that caller gets a value which it enters.
+    const entering = this.lastToEnter(storage, read);
+    if (entering !== undefined && Object.is(entering.inCaller(read), ofCaller))
+      return Object.is(entering.end.runInAsyncScope(read), value) ? undefined : lostValue(entering.reader);
+    return call && ofCaller !== undefined && !Object.is(ofCaller, value)
+      ? hiddenValue(call.reader)
+      : undefined;
+  }
+
+  /** Returns the running function's latest operation whose method has entered a value in a storage. */
+  private lastToEnter(storage: object, read: () => unknown): ReturnedCall | undefined {
+    const activation = runningActivation() ?? (this.runningCall.getStore() as Caller | undefined)?.activation;
+    const history = activation && this.histories.get(activation);
+    if (history === undefined) return undefined;
+    const known = history.storages.get(storage) ?? { checked: 0 };
+    history.storages.set(storage, known);
+    for (; known.checked < history.calls.length; known.checked++) {
+      const call = history.calls[known.checked]!;
+      if (!Object.is(call.start.runInAsyncScope(read), call.end.runInAsyncScope(read))) known.entering = call;
+    }
+    return known.entering;
   }
 }

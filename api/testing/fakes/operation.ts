@@ -135,7 +135,7 @@ export class Operation implements Passer {
   /** Whether the method has got a callback that will run as its caller if the method waits for it. */
   private hasAsyncCallback = false;
   /** Whether the method runs in an async context that includes its caller's values. */
-  private hasCallersContext = false;
+  hasCallersContext = false;
   private hasRunCallback = false;
   private reply = (): void => {};
   private wakeCaller = (): void => {};
@@ -169,10 +169,11 @@ export class Operation implements Passer {
       inputs,
       sent,
     );
-    const callInFake = (): unknown => {
-      if (!this.hasCallersContext) services.contextReads.watch(this, callee, inCaller);
-      return this.verified(services.runningCall.run(this, () => filled.call(() => callee.call(inputs))));
-    };
+    const callMethod = (): unknown => filled.call(() => callee.call(inputs));
+    const callInFake = (): unknown =>
+      this.verified(
+        services.runningCall.run(this, () => services.contextReads.call(this, callee, inCaller, callMethod)),
+      );
     // Contexts cannot be merged, so a callback can have the values of both sides only if the method adds to those of its caller.
     this.hasCallersContext =
       (callee.sharesAsyncContext === true || (this.hasAsyncCallback && !services.isBeforeV3)) &&

@@ -80,6 +80,46 @@ test("each call reads the values that it reads in a process of its own", { timeo
   ),
 );
 
+const logIns = fc.array(fc.constantFrom("logIn", "logIn", "lateLogIn", "inScope", "enter", "read", "user"), {
+  minLength: 1,
+  maxLength: 6,
+});
+
+test("a warning appears exactly if code misses a value that a method has entered", { timeout: 0 }, () =>
+  fc.assert(
+    fc.asyncProperty(logIns, fc.constantFrom(true, undefined), async (program, sharesAsyncContext) => {
+      console.warn.mockClear();
+      const create = () => ({
+        ...createClient(),
+        lateLogIn: async (name) => user.enterWith(await wait(1).then(() => name)),
+        inScope: async (name) => user.run(name, read),
+      });
+      async function run(client) {
+        const seen = [];
+        for (const [i, step] of program.entries())
+          if (step === "enter") user.enterWith(`own ${i}`);
+          else if (step === "read") seen.push(read());
+          else if (step === "user") seen.push(await client.user());
+          else await client[step](`client ${i}`);
+        return seen;
+      }
+      const expected = await inNewContext(() => run(create()));
+      const client = external("client", create, { sharesAsyncContext });
+      const seen = await runOnce({ f: () => run(client) }, (cluster) => cluster.call("f"));
+      const warnings = console.warn.mock.calls.flat();
+      expect(warnings).toHaveLength(isDeepStrictEqual(seen, expected) ? 0 : 1);
+      if (sharesAsyncContext) for (const each of warnings) expect(each).toMatch(/^client\.logIn.* sets an/);
+    }),
+    { seed: 1, numRuns: Number(process.env.CONTEXT_RUNS ?? 200) },
+  ),
+);
+
+test("a server's method can enter a value without a warning", async () => {
+  const server = external("server", createClient, { sharesAsyncContext: false });
+  await runOnce({ f: () => server.logIn("ann").then(read) }, (cluster) => cluster.call("f"));
+  expect(console.warn).not.toHaveBeenCalled();
+});
+
 test("by default, a client sees the value that its call has entered at its start", async () => {
   const client = external("client", createClient);
   async function f(_context, name) {
