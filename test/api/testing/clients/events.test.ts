@@ -4,6 +4,7 @@ import { EventEmitter } from "node:events";
 import { checkEveryFault, external, runOnce } from "bokisim/testing";
 import fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
+import { failureOf } from "../failures.ts";
 import { createJobs, WAYS, wait } from "./event-ways.ts";
 
 afterEach(() => void vi.restoreAllMocks());
@@ -32,7 +33,7 @@ test.each(Object.keys(WAYS))("the code after an event gets faults: %s", { timeou
         return checkEveryFault({ pay }, body, { faults: ["crash"], runs: 20, ...options });
       };
       await check(() => "order");
-      const failure = await check(String).catch((error) => error);
+      const failure = await failureOf(check(String));
       expect(failure.message).toMatch(/expected \[ 7, 7 \]/);
       await expect(check(String, { replay: failure.replay })).rejects.toThrow(/expected \[ 7, 7 \]/);
       expect(warn.mock.calls.filter(([message]) => /gets no faults/.test(message))).toEqual([]);
