@@ -208,6 +208,7 @@ function expectRepeatable(first: Run, second: Run): void {
  */
 async function runAsInSearch(deployment: TestDeployment, body: Body, schedule: Schedule): Promise<Run> {
   const { faults } = schedule;
+  if (schedule.relaysObjects) await runBody(deployment, body, { ...schedule, hasDelays: false, faults: [] });
   const run = await runBody(deployment, body, schedule);
   if (!(run.mayHaveNodeStyle || schedule.hasOverloads) || faults.length === 0) return run;
   for (const count of faults.keys())

@@ -9,6 +9,7 @@ import { isError } from "../../models/system/user-code/error-details.ts";
 import { framesOfUser, sourceLineOf } from "../../models/system/user-code/source-line.ts";
 import { USER_CODE_ERROR } from "../../models/system/user-code/user-code-error.ts";
 import type { TestDeployment } from "./deployment.ts";
+import { hasObjectRemedies } from "./fakes/events/object-remedies.ts";
 import { hasSynchronousOverloads } from "./fakes/overloads.ts";
 import type { Run } from "./run.ts";
 import { formatSchedule } from "./schedule.ts";
@@ -78,6 +79,7 @@ export function replayOf(
     isBeforeV4: !needsV4,
     hasOverloads,
     keepsOrder,
+    relaysObjects: hasObjectRemedies(deployment.learnt),
   };
   return `{ replay: ${JSON.stringify(formatSchedule(replayed, deployment))} }`;
 }

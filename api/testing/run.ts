@@ -10,6 +10,7 @@ import { type Nanos, SECOND } from "../../sim/units.ts";
 import { clusterOf } from "./cluster.ts";
 import type { TestDeployment } from "./deployment.ts";
 import { KEEPS_ORDER, type OrderedRun, withProgramOrder } from "./fakes/call-order.ts";
+import { withObjectRemedies } from "./fakes/events/object-remedies.ts";
 import { KEEPS_DELAYS, type Remedies, withRemedies } from "./fakes/events/remedies.ts";
 import { serviceNames } from "./fakes/external.ts";
 import type { Bypass } from "./fakes/identity/callbacks.ts";
@@ -96,10 +97,16 @@ export function runBody(
   schedule: Schedule,
   workMax = Infinity,
 ): Promise<Run> {
-  if (schedule.keepsOrder) deployment.learnt.set(KEEPS_ORDER, []);
+  const { learnt, options } = deployment;
+  const isReplay = options.replay !== undefined;
+  if (schedule.keepsOrder) learnt.set(KEEPS_ORDER, []);
   // A replay text states both kinds of order, and must repeat its run even if another order would pass.
-  if (deployment.options.replay !== undefined) return runWithRemedies(deployment, body, schedule, workMax);
-  return withProgramOrder(() => runWithConnections(deployment, body, schedule, workMax), deployment.learnt);
+  const run = (): Promise<Run> =>
+    isReplay
+      ? runWithRemedies(deployment, body, schedule, workMax)
+      : withProgramOrder(() => runWithConnections(deployment, body, schedule, workMax), learnt);
+  if (isReplay && !schedule.relaysObjects) return run();
+  return withObjectRemedies(run, learnt, schedule.faults.length > 0 || schedule.hasDelays);
 }
 
 /**

@@ -36,6 +36,8 @@ export interface Schedule {
   readonly hasOverloads?: boolean;
   /** Whether a replay uses program order, as its search did. See `CallOrder`. */
   readonly keepsOrder?: boolean;
+  /** Whether a replay must first find the objects through which functions await events. See `ObjectRemedies`. */
+  readonly relaysObjects?: boolean;
   readonly faults: readonly OperationFault[];
   /** The waits of the body end no earlier than this. Such a run is only compared with another, and has no text. */
   readonly waits?: WaitEnds;
@@ -54,6 +56,7 @@ export function formatSchedule(
     isBeforeV4,
     hasOverloads,
     keepsOrder,
+    relaysObjects,
     faults,
   }: Schedule,
   { nameOf }: TestDeployment,
@@ -68,6 +71,7 @@ export function formatSchedule(
     isBeforeV4 ? earlierVersion : "v4",
     hasOverloads && "overloads",
     keepsOrder && "ordered",
+    relaysObjects && "objects",
     hasDelays && "delays",
     isSpread && "spread",
     ...placed,
@@ -87,7 +91,9 @@ export function parseSchedule(text: string, { functions }: TestDeployment): Sche
   const [first = "", ...parts] = String(text).split(", ");
   if (!/^seed \d+$/.test(first)) throw invalid();
   const faults = parts
-    .filter((part) => !["v2", "v3", "v4", "overloads", "ordered", "delays", "spread"].includes(part))
+    .filter(
+      (part) => !["v2", "v3", "v4", "overloads", "ordered", "objects", "delays", "spread"].includes(part),
+    )
     .map((part) => {
       const [, kind, when, name = "", call, operation, length] = FAULT.exec(part) ?? [];
       // Call 0 is the test's client, whose calls can only be duplicated.
@@ -114,6 +120,7 @@ export function parseSchedule(text: string, { functions }: TestDeployment): Sche
     isBeforeV4: isBefore(4),
     ...(parts.includes("overloads") && { hasOverloads: true }),
     ...(parts.includes("ordered") && { keepsOrder: true }),
+    ...(parts.includes("objects") && { relaysObjects: true }),
     faults,
   };
 }

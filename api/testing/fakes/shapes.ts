@@ -135,6 +135,15 @@ export const isConnection = (value: unknown): boolean =>
 export const isBuiltIn = (value: unknown): boolean =>
   tagOf(value) !== "Object" && (tagOf(value) in globalThis || /^Generator$| Iterator$/.test(tagOf(value)));
 
+/** Whether a value is a class, an instance or an object with a getter. A fake may reach a function's code through each. */
+export function mayHideListeners(value: object): boolean {
+  if (isFunction(value)) return isClass(value);
+  if (isCollection(value)) return false;
+  if (isHolder(value))
+    return Object.keys(value).some((key) => Reflect.getOwnPropertyDescriptor(value, key)!.get);
+  return !isBuiltIn(value) || value instanceof EventTarget || value instanceof AbortController;
+}
+
 interface Member extends PropertyDescriptor {
   readonly holder: object;
   readonly key: string | symbol;

@@ -12,7 +12,8 @@ import { CLASS_KEYS, exposeBetweenRuns, mayBorrow } from "./borrowed-methods.ts"
 import { viewOf } from "./collection-view.ts";
 import { asConnection, beginsTransaction } from "./connections.ts";
 import { unwrapped } from "./escapes/escaped-objects.ts";
-import { withRelays } from "./events/listeners.ts";
+import { type Giver, withObjectRelays, withRelays, withRemedy } from "./events/listeners.ts";
+import type { ObjectRemedy } from "./events/object-remedies.ts";
 import { CONSTRUCTORS } from "./events/remedies.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
 import { CallbackStyle, callsBackEntry, noteCall, noticingHandler } from "./node-callbacks.ts";
@@ -245,7 +246,7 @@ function exposed(part: Part, isElement = false): unknown {
     handles.length === 0
       ? services.callbacks.withOriginals(watched(part, value, services))
       : viewFor(part, value as Collection, services);
-  return services.lists.shown(part.name, value, shown, (given) => withListeners(part, given));
+  return services.lists.shown(part.name, value, shown, (given, remedy) => withListeners(part, given, remedy));
 }
 
 /** Returns a view of a collection whose elements may be parts of the fake. */
@@ -319,19 +320,26 @@ function received(part: Part, value: unknown, services: Services): unknown {
 
 const argumentOf = (part: Part): Part => ({ ...resultOf(part), isIndirect: true, isOrdered: true });
 
-/** Returns an argument or a property's new value, in the form in which the fake can call it back. */
-function withListeners(part: Part, given: unknown): unknown {
+/** Returns undefined unless a function is running. */
+function giverTo(part: Part): Giver | undefined {
   const [activation, services] = [runningActivation(), currentServices()];
-  if (activation === undefined || services === undefined) return given;
-  return withRelays(given, part.service, activation, services, (value) =>
-    received(argumentOf(part), value, services),
-  );
+  if (activation === undefined || services === undefined) return undefined;
+  const receive = (value: unknown): unknown => received(argumentOf(part), value, services);
+  return { service: part.service, activation, services, receive };
+}
+
+/** Returns an argument or a property's new value, in the form in which the fake can call it back. */
+function withListeners(part: Part, given: unknown, remedy?: ObjectRemedy): unknown {
+  const giver = giverTo(part);
+  if (giver === undefined) return given;
+  return remedy === undefined ? withRelays(given, giver) : withRemedy(given, giver, remedy);
 }
 
 function forConstructor(part: Part, given: unknown[]): unknown[] {
-  const remedies = runningActivation() && currentServices()?.remedies;
-  const hasRelays = given.some(isObject) && remedies?.uses(CONSTRUCTORS);
-  return hasRelays ? given.map((each) => withListeners(part, each)) : given;
+  const giver = giverTo(part);
+  if (giver === undefined || !given.some(isObject)) return given;
+  const relayed = giver.services.remedies.uses(CONSTRUCTORS) ? withRelays : withObjectRelays;
+  return given.map((each) => relayed(each, giver));
 }
 
 /** Suspends its caller forever: each member and each call returns this object again, so `await` never continues. */

@@ -3,6 +3,7 @@
 import { runningScope } from "../../../../models/async/scope.ts";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
 import { childrenOf, isCollection, isFunction, isHolder, isObject, OPTIONS_DEPTH } from "../shapes.ts";
+import type { ObjectRemedy } from "./object-remedies.ts";
 import { listRemedy, type Remedies } from "./remedies.ts";
 
 /** The methods of arrays, maps and sets that store an argument or look it up. */
@@ -28,12 +29,20 @@ export function listenersIn(value: unknown, depth: number = OPTIONS_DEPTH): unkn
   return members.flatMap((each) => listenersIn(each, depth - 1));
 }
 
-type WithRelays = (given: unknown) => unknown;
+/** Returns a value with its relays. With a remedy, each of its objects gets them. */
+type WithRelays = (given: unknown, remedy?: ObjectRemedy) => unknown;
+
+const mayListObjects = (value: unknown): value is object =>
+  isObject(value) && !isProxy(value) && isHolder(value);
 
 /** Returns a view of a list that stores the relay of each listener in place of that listener. */
-function relayingView(list: object, withRelays: WithRelays): object {
+function relayingView(
+  list: object,
+  withRelays: (given: unknown) => unknown,
+  isList: (member: unknown) => member is object,
+): object {
   const shown = (member: unknown): unknown =>
-    mayListListeners(member) && !Object.isFrozen(list) ? relayingView(member, withRelays) : member;
+    isList(member) && !Object.isFrozen(list) ? relayingView(member, withRelays, isList) : member;
   return new Proxy(list, {
     set: (_, key, value) => Reflect.set(list, key, withRelays(value)),
     get(_, key) {
@@ -61,8 +70,11 @@ export class ListenerLists {
 
   /** Returns the value that a function gets for a fake's data. `shown` is the usual form of that data. */
   shown(name: string, list: unknown, shown: unknown, withRelays: WithRelays): unknown {
+    const remedy = mayListObjects(list) && this.remedies.objects.remedyFor(`an object in ${name}`);
+    if (remedy) return relayingView(shown as object, (given) => withRelays(given, remedy), mayListObjects);
     if (!mayListListeners(list)) return shown;
-    if (this.remedies.has(listRemedy(name))) return relayingView(shown as object, withRelays);
+    if (this.remedies.has(listRemedy(name)))
+      return relayingView(shown as object, (given) => withRelays(given), mayListListeners);
     if (this.lists.get(name)?.list !== list) this.lists.set(name, { list, known: listenersIn(list) });
     // The fake may remove a listener before the run ends, so the lists are also checked after this turn.
     if (!this.isCheckPosted) runningScope()!.post(() => this.check());

@@ -5,6 +5,7 @@
 
 import type { Outcome } from "../../../../models/system/operations/trace.ts";
 import type { TestDeployment } from "../../deployment.ts";
+import { ObjectRemedies } from "./object-remedies.ts";
 
 /** The entries of `learnt`. */
 export const PROMISES = "functions await stored promises";
@@ -39,11 +40,13 @@ export class Remedies {
   hasEvents = false;
   /** The promises that relays have returned. Their listeners run inside a function and get faults, so they need no warning. */
   readonly deliveries: WeakSet<object> = new WeakSet();
+  readonly objects: ObjectRemedies;
   private readonly learnt: TestDeployment["learnt"];
   private readonly applicable = new Set<Remedy>();
 
   constructor(learnt: Remedies["learnt"]) {
     this.learnt = learnt;
+    this.objects = new ObjectRemedies(learnt);
   }
 
   /** Whether the run has a remedy. Call it only where that matters. */
@@ -59,7 +62,7 @@ export class Remedies {
 
   /** Whether a function may wait for an event, a stream or a stored promise. */
   get mayApply(): boolean {
-    return this.applicable.size > 0;
+    return this.applicable.size > 0 || this.objects.areInUse;
   }
 
   get untried(): Remedy | undefined {

@@ -136,3 +136,147 @@ export const WAYS = {
   ...Object.fromEntries(Object.keys(SOCKETS).map((kind) => [`socket: ${kind}`, connected(kind)])),
   "stored promise": (jobs) => ({ promise: jobs.state.done }),
 };
+
+const instance = (type) => (listener) => new (type(listener))();
+const receiver = (listener) =>
+  class Receiver {
+    accepts(topic) {
+      return topic === "jobs";
+    }
+    receive(event) {
+      return listener(event);
+    }
+  };
+const receive = (object, event) => object.receive(event);
+
+/** Each makes a function's object or class for a listener, and has the code with which a fake passes an event to it. */
+export const OBJECTS = {
+  method: [instance(receiver), receive],
+  "method behind a predicate": [
+    instance(receiver),
+    (object, event) => object.accepts("mail") || (object.accepts("jobs") && object.receive(event)),
+  ],
+  "inherited method": [instance((listener) => class extends receiver(listener) {}), receive],
+  "async method": [
+    instance(
+      (listener) =>
+        class {
+          async receive(event) {
+            return listener(await event);
+          }
+        },
+    ),
+    receive,
+  ],
+  "frozen instance": [(listener) => Object.freeze(new (receiver(listener))()), receive],
+  "frozen field": [
+    (listener) => Object.freeze(Object.assign(new (class {})(), { receive: listener })),
+    receive,
+  ],
+  "nested field": [
+    (listener) => Object.assign(new (class {})(), { topics: { jobs: [listener] } }),
+    ({ topics }, event) => topics.jobs[0](event),
+  ],
+  getter: [
+    (listener) => ({
+      get receive() {
+        return listener;
+      },
+    }),
+    receive,
+  ],
+  "private field": [
+    instance(
+      (listener) =>
+        class {
+          #listener = listener;
+          get receive() {
+            return this.#listener;
+          }
+        },
+    ),
+    receive,
+  ],
+  "instance in options": [
+    (listener) => ({ all: [new (receiver(listener))()] }),
+    ({ all }, event) => all[0].receive(event),
+  ],
+  "instance in a map": [
+    (listener) => new Map([["jobs", new (receiver(listener))()]]),
+    (map, event) => map.get("jobs").receive(event),
+  ],
+  class: [receiver, (type, event) => new type().receive(event)],
+  "class in options": [
+    (listener) => ({ all: [receiver(listener)] }),
+    ({ all }, event) => new all[0]().receive(event),
+  ],
+  "static method": [(listener) => Object.assign(class {}, { receive: (event) => listener(event) }), receive],
+  "argument of a base class": [
+    (listener) => {
+      class Job {
+        constructor(event) {
+          this.event = event;
+        }
+      }
+      return class extends Job {
+        run() {
+          return listener(this.event);
+        }
+      };
+    },
+    (type, event) => new type(event).run(),
+  ],
+  "private argument": [
+    (listener) =>
+      class {
+        #event;
+        constructor(event) {
+          this.#event = event;
+        }
+        run() {
+          return listener(this.#event);
+        }
+      },
+    (type, event) => new type(event).run(),
+  ],
+  emitter: [
+    (listener) => new EventEmitter().on("job", listener),
+    (emitter, event) => emitter.emit("job", event),
+  ],
+  EventTarget: [
+    (listener) => {
+      const target = new EventTarget();
+      target.addEventListener("job", ({ detail }) => listener(detail));
+      return target;
+    },
+    (target, detail) => target.dispatchEvent(new CustomEvent("job", { detail })),
+  ],
+};
+
+/** Each has the members with which a fake takes such an object, and the code with which a function gives it. */
+export const HANDOVERS = {
+  method: [(all) => ({ add: (object) => void all.push(object) }), (bus, object) => bus.add(object)],
+  operation: [(all) => ({ add: async (object) => void all.push(object) }), (bus, object) => bus.add(object)],
+  constructor: [
+    (all) => ({
+      Worker: class {
+        constructor(object) {
+          all.push(object);
+        }
+      },
+    }),
+    (bus, object) => void new bus.Worker(object),
+  ],
+  list: [(all) => ({ all }), (bus, object) => void bus.all.push(object)],
+  setter: [
+    (all) => ({
+      consumer: {
+        async start() {},
+        set handler(object) {
+          all.push(object);
+        },
+      },
+    }),
+    (bus, object) => void (bus.consumer.handler = object),
+  ],
+};
