@@ -123,6 +123,10 @@ export class EscapedObjects {
     return runningActivation() === undefined ? "body" : "function";
   }
 
+  get isInFake(): boolean {
+    return !this.host.isOver && this.user === "fake";
+  }
+
   get isInFunction(): boolean {
     if (this.user !== "function") return false;
     if (this.side.getStore() !== "argument") return true;

@@ -18,20 +18,13 @@ import {
   isHolder,
   isObject,
   type Method,
-  membersOf,
-  OBSERVER_METHODS,
+  mayHideListeners,
   recordedBy,
   tagOf,
 } from "../shapes.ts";
 import { fieldsUsedBy, isContinuation, type Position, usesOf } from "./callback-source.ts";
-import {
-  EscapedObjects,
-  isContainer,
-  isOfNode,
-  type Host as ObjectsHost,
-  type Side,
-  unwrapped,
-} from "./escaped-objects.ts";
+import { EscapedObjects, isContainer, type Host as ObjectsHost, unwrapped } from "./escaped-objects.ts";
+import { GivenObjects, type Invocation } from "./given-objects.ts";
 import { HOLDERS_MAX } from "./shared-holders.ts";
 import { type Host as CallbacksHost, StoredCallbacks } from "./stored-callbacks.ts";
 
@@ -41,19 +34,6 @@ const DEPTH = 5;
 type Host = ObjectsHost & CallbacksHost;
 
 type Call = (inputs: unknown[]) => unknown;
-
-interface Invocation {
-  readonly callback: Method;
-  readonly self: unknown;
-  readonly given: unknown[];
-  /** The end of the warnings about the objects in `self` and `given`. */
-  readonly reason: string;
-  readonly side?: Side;
-  /** Whether the callback may be a method such as `on`, which stores a fake's function or proxy and later compares it. */
-  readonly mayStore?: boolean;
-  /** Runs the callback with other arguments. */
-  readonly call?: Call;
-}
 
 /** Lists a value and the objects in it, except for functions and proxies. The outer ones come first. */
 function objectsIn(
@@ -71,9 +51,14 @@ function objectsIn(
   return found;
 }
 
-/** Lists the instances of classes in a value, but not the objects in their fields. */
-const instancesIn = (value: unknown): object[] =>
-  [...objectsIn(value, isHolder)].filter((each) => !isHolder(each) && !isBuiltIn(each));
+/** Lists the classes, the instances and the objects with getters in a value, but not the objects in the fields of an instance. */
+function codeIn(value: unknown): object[] {
+  const objects = [...objectsIn(value, isHolder)];
+  const members = [value, ...objects.filter(isHolder).flatMap(childrenOf)];
+  return [...objects, ...members.filter(isFunction)].filter(
+    (each) => !isProxy(each) && mayHideListeners(each),
+  );
+}
 
 /** Whether a synchronous method can get a wrapper for a callback, because no code will compare the two. */
 function mayWrap(name: string, method: Method, given: readonly unknown[], callback: Method): boolean {
@@ -99,10 +84,6 @@ function usedPartsOf(argument: object, callback: Method, index: number): unknown
   return isData ? members!.map((each) => each!.value) : [argument];
 }
 
-/** Whether a method's name suggests that a fake calls it for an event. */
-const isHandlerName = (key: PropertyKey): boolean =>
-  OBSERVER_METHODS.includes(key) || /^(on[A-Z]|onmessage$|handle|process)/.test(String(key));
-
 const listenerReason = (name: string): string =>
   `its object went to a listener that was given to ${name}; ${name.startsWith("new ") ? "return that object from an async method" : "let the function await that object, and then make the call"}`;
 
@@ -112,6 +93,7 @@ export class Escapes {
   private readonly hasOwnWork = new Map<string, boolean>();
   private readonly uses = new WeakMap<Method, (position: Position) => boolean>();
   private readonly storedCallbacks: StoredCallbacks;
+  private readonly givenObjects: GivenObjects;
   private readonly host: Host;
 
   constructor(host: Host) {
@@ -122,6 +104,7 @@ export class Escapes {
       ),
     );
     this.storedCallbacks = new StoredCallbacks(host, this);
+    this.givenObjects = new GivenObjects(host, this, this.storedCallbacks);
   }
 
   /** Whether watching may have changed the run. */
@@ -231,7 +214,7 @@ export class Escapes {
   /** Returns the form in which a fake gets a function's value that it may store and call back later. */
   stored(value: unknown, to: Destination): unknown {
     for (const each of objectsIn(value)) this.objects.noteOwn(each);
-    for (const each of instancesIn(value)) this.watchMethods(each, listenerReason(to.name));
+    for (const each of codeIn(value)) this.givenObjects.watch(each, to, listenerReason(to.name));
     return this.storedCallbacks.passed(value, to);
   }
 
@@ -256,37 +239,22 @@ export class Escapes {
   }
 
   /** Notes the arguments of an operation. Unlike a callback, an async method of an argument's class runs inside the fake. */
-  noteSent({ name, roots }: Destination, inputs: readonly unknown[], { copies, others }: Sent): void {
+  noteSent({ name, roots }: Destination, inputs: unknown[], { copies, others }: Sent): void {
     const { objects } = this;
     const shared = [...others].flatMap(([own, sent]) => (own === sent ? [own] : []));
     for (const each of [...copies.values(), ...shared]) if (isObject(each)) objects.noteOwn(each);
     const reason = `${name}(...) gave its object to a method of an argument; pass an async function instead`;
-    const instances = instancesIn(inputs);
-    for (const input of new Set([...inputs, ...instances])) this.watchMethods(input, reason);
-    for (const each of instances)
-      if (objects.isOwn(each)) this.storedCallbacks.passed(each, { name: `${name}(...)`, roots });
-  }
-
-  /** Watches the arguments with which a fake calls the methods of a function's object, such as an observer or a job. */
-  private watchMethods(input: unknown, reason: string): void {
-    const { objects, host } = this;
-    if (!objects.isOwn(input) || isProxy(input as object) || isBuiltIn(input)) return;
-    for (const { holder, key, value } of membersOf(input as object)) {
-      if (!isFunction(value) || isProxy(value) || isClass(value)) continue;
-      if (host.isCallback(value) || isOfNode(holder)) continue;
-      const mayStore = !isAsync(value) && !isHandlerName(key);
-      // `StoredCallbacks` has examined the fields, which a fake may compare.
-      if (mayStore && (holder === input || value.length === 0)) continue;
-      const apply = (callback: Method, self: unknown, given: unknown[]): unknown =>
-        objects.isOwn(self) && !objects.isInFunction
-          ? this.invoke({ callback, self, given, reason, side: "argument", mayStore })
-          : Reflect.apply(callback, self, given);
-      objects.steps++;
-      host.watcher.replacements.replace(holder, key, "value", new Proxy(value, { apply }));
+    const [to, given] = [{ name: `${name}(...)`, roots }, codeIn(inputs)];
+    // A frozen object is its own copy.
+    for (const each of given) if (Object.isFrozen(each) && !others.has(each)) objects.noteOwn(each);
+    for (const input of new Set([...inputs, ...given])) this.givenObjects.watch(input, to, reason);
+    for (const each of given.filter((each) => objects.isOwn(each) && !isHolder(each) && !isFunction(each))) {
+      const form = this.storedCallbacks.passed(each, to);
+      if (inputs.includes(each)) inputs[inputs.indexOf(each)] = form;
     }
   }
 
-  private invoke({ callback, self, given, reason, side = "function", mayStore, call }: Invocation): unknown {
+  invoke({ callback, self, given, reason, side = "function", mayStore, call }: Invocation): unknown {
     const { objects, host } = this;
     const run: Call = call ?? ((inputs) => Reflect.apply(callback, self, inputs));
     if (host.isOver) return run(given);

@@ -40,6 +40,9 @@ interface Routes {
 const REMOVAL =
   /\b(off|remove|delete|un(subscribe|register|listen|watch|bind)|listenerCount)([A-Z]\w*)?\(\.\.\.\)$/;
 
+/** Represents, in a scan, a listener that is not known yet. */
+const ANY_LISTENER: Method = () => {};
+
 /** Lists the members that may be or hold listeners. An emitter keeps its own in a field that starts with an underscore. */
 function candidatesIn(value: object): unknown[] {
   if (isHolder(value)) return childrenOf(value);
@@ -89,6 +92,22 @@ export class StoredCallbacks {
     return this.copies.get(value) ?? value;
   }
 
+  /**
+   * Returns the function that wraps the listeners which a fake reads from a getter. The scan runs now, because it would find each such
+   * listener in the fake once that holds the getter's object.
+   */
+  forGetters(to: Destination): (result: unknown) => unknown {
+    const { callbacks, stored } = this.host;
+    const isShared = this.isShared(ANY_LISTENER, to, false);
+    return (result) => {
+      if (isShared || !isFunction(result) || isProxy(result) || !this.needsWrapper(result)) return result;
+      const isNew = callbacks.watched(result) === result;
+      return isNew && stored.locator.sharing.reachOfBody().visited.has(result)
+        ? result
+        : this.wrapperOf(result, to);
+    };
+  }
+
   /** Returns a result with the originals in place of the wrappers, as a function expects from `emitter.listeners(...)`. */
   shown(result: unknown): unknown {
     const { callbacks } = this.host;
@@ -106,11 +125,16 @@ export class StoredCallbacks {
     );
   }
 
+  private needsWrapper(callback: Method): boolean {
+    const { callbacks } = this.host;
+    const isKept = isClass(callback) || this.host.isCallback(callback) || callbacks.isBypassed(callback);
+    return callbacks.watched(callback) !== callback || (!isKept && mayUseObjects(callback));
+  }
+
   private mayWrap(callback: Method, to: Destination): boolean {
     const { callbacks } = this.host;
     const isWatched = callbacks.watched(callback) !== callback;
-    const isKept = isClass(callback) || this.host.isCallback(callback) || callbacks.isBypassed(callback);
-    if (!isWatched && (isKept || !mayUseObjects(callback))) return false;
+    if (!this.needsWrapper(callback)) return false;
     const mayWrap = !this.isShared(callback, to, !isWatched && REMOVAL.test(to.name));
     if (isWatched && !mayWrap) callbacks.noteOriginal(callback);
     return mayWrap;

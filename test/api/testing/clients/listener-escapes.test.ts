@@ -5,12 +5,12 @@ import { compileFunction } from "node:vm";
 import { checkEveryFault, external, workflow } from "bokisim/testing";
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { wait } from "./event-ways.ts";
+import { HANDOVERS, OBJECTS, wait } from "./event-ways.ts";
 
 beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
 afterEach(() => void vi.restoreAllMocks());
 
-const numRuns = Number(process.env.ESCAPE_RUNS ?? 400);
+const numRuns = Number(process.env.ESCAPE_RUNS ?? 600);
 const warnings = () => console.warn.mock.calls.flat();
 const subjects = () => warnings().map((text) => text.split(" gets no faults")[0]);
 const keyOf = (object) => fc.constantFrom(...Object.keys(object));
@@ -153,6 +153,23 @@ const HOLDERS = {
   ],
 };
 
+const OBJECT_WAYS = Object.entries(OBJECTS)
+  .flatMap(([object, [objectFor, pass]]) =>
+    Object.entries(HANDOVERS).map(([handover, [membersFor, give]]) => [
+      `${object} by ${handover}`,
+      [
+        (source) => {
+          const all = [];
+          source.on("message", (message) => all.map((each) => pass(each, message)));
+          return membersFor(all);
+        },
+        (bus, listener) => give(bus, objectFor(listener)),
+      ],
+    ]),
+  )
+  // An operation copies these objects, so their listeners are its callbacks, which have another warning.
+  .filter(([name]) => !/^(emitter|nested field) by operation/.test(name));
+
 /** Each has the members with which a fake offers the events of `source`, and the code with which a function subscribes. */
 const WAYS = {
   ...HOLDERS,
@@ -286,7 +303,7 @@ const TRIGGERS = {
 };
 
 const programs = fc.record({
-  way: keyOf(WAYS),
+  way: fc.oneof(...[Object.entries(WAYS), OBJECT_WAYS].map((ways) => fc.constantFrom(...ways))),
   listener: keyOf(LISTENERS),
   trigger: keyOf(TRIGGERS),
   shape: keyOf(SHAPES),
@@ -299,7 +316,7 @@ test("a warning names exactly those calls of a listener that reach a fake direct
   fc.assert(
     fc.asyncProperty(programs, async ({ way, listener, trigger, shape, use, fakeAcks, awaitsEvent }) => {
       console.warn.mockClear();
-      const [[membersFor, subscribe], { inFunction, inBody }] = [WAYS[way], TRIGGERS[trigger]];
+      const [[membersFor, subscribe], { inFunction, inBody }] = [way[1], TRIGGERS[trigger]];
       let [isCalling, isDirect, uses] = [false, false, []];
       const bus = external("bus", () => {
         const source = new EventEmitter();
@@ -739,6 +756,63 @@ test.each(Object.entries(HARMLESS))(
     const [one, two, three] = [await bodyRuns(1), await bodyRuns(2), await bodyRuns(3)];
     expect(two - one).toBe(three - two);
     expect(warnings()).toEqual([]);
+  },
+);
+
+test.each([
+  ["an async field", (use) => Object.assign(new (class {})(), { consume: async (message) => use(message) })],
+  ["a method", (use) => Object.create({ consume: (message) => use(message) })],
+])("%s is watched if the fake calls it without its object", async (_, handlerFor) => {
+  const bus = external("bus", () => ({
+    route({ consume }) {
+      this.publish = async () => await consume(new Message(() => {}));
+    },
+  }));
+  const f = async () => bus.route(handlerFor((message) => message.ack())) ?? bus.publish();
+  await checkEveryFault({ f }, (cluster) => cluster.call("f"), TWO_RUNS);
+  expect(subjects()).toEqual(["A call of ack(...)"]);
+});
+
+test("a class gets no warning for its own objects, if a fake creates it", async () => {
+  class Job {
+    constructor(message) {
+      this.message = message;
+      this.cache = { async load() {} };
+    }
+    async prepare() {
+      await this.cache.load();
+    }
+    async run() {
+      await this.prepare();
+      return this.message.text();
+    }
+  }
+  const bus = external("bus", () => ({ run: async (type) => new type(new Message(() => {})).run() }));
+  await checkEveryFault({ f: () => bus.run(Job) }, (cluster) => cluster.call("f"), TWO_RUNS);
+  expect(warnings()).toEqual([]);
+});
+
+test.each(["function", "body"])(
+  "the %s can remove a getter's listener from a shared set",
+  async (remover) => {
+    const [listeners, listener] = [new Set(), (message) => message.text()];
+    const handler = {
+      get listener() {
+        return listener;
+      },
+    };
+    const bus = external("bus", () => ({
+      add: (given) => void listeners.add(given.listener),
+      async ping() {},
+    }));
+    const add = () => bus.ping(bus.add(handler));
+    const remove = () => listeners.delete(handler.listener);
+    const [f, body] =
+      remover === "body"
+        ? [add, (cluster) => cluster.call("f").then(remove)]
+        : [() => add().then(remove), (cluster) => cluster.call("f")];
+    await checkEveryFault({ f }, body, TWO_RUNS);
+    expect(listeners.size).toBe(0);
   },
 );
 
