@@ -10,6 +10,7 @@ import { framesOfUser, sourceLineOf } from "../../models/system/user-code/source
 import { USER_CODE_ERROR } from "../../models/system/user-code/user-code-error.ts";
 import type { TestDeployment } from "./deployment.ts";
 import { hasObjectRemedies } from "./fakes/events/object-remedies.ts";
+import { GIVES_ORIGINALS } from "./fakes/handed-back.ts";
 import { hasSynchronousOverloads } from "./fakes/overloads.ts";
 import type { Run } from "./run.ts";
 import { formatSchedule } from "./schedule.ts";
@@ -80,6 +81,7 @@ export function replayOf(
     hasOverloads,
     keepsOrder,
     relaysObjects: hasObjectRemedies(deployment.learnt),
+    givesOriginals: deployment.learnt.has(GIVES_ORIGINALS),
   };
   return `{ replay: ${JSON.stringify(formatSchedule(replayed, deployment))} }`;
 }

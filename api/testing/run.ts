@@ -13,6 +13,7 @@ import { KEEPS_ORDER, type OrderedRun, withProgramOrder } from "./fakes/call-ord
 import { withObjectRemedies } from "./fakes/events/object-remedies.ts";
 import { KEEPS_DELAYS, type Remedies, withRemedies } from "./fakes/events/remedies.ts";
 import { serviceNames } from "./fakes/external.ts";
+import { GIVES_ORIGINALS, withOwnObjects } from "./fakes/handed-back.ts";
 import type { Bypass } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
 import { isIgnored, mistakenIn, stuckIn } from "./fakes/node-callbacks.ts";
@@ -70,6 +71,8 @@ export interface Run extends RunWithWrappers {
   readonly toleratedError: OrderedRun["toleratedError"];
   /** Whether a function has given a method a callback and has ignored its promise. */
   readonly mayHaveNodeStyle: boolean;
+  /** See `HandedBack`. */
+  readonly hasHandedBack: boolean;
   /** See `overloadsIn`. */
   readonly overloads: readonly string[];
   /** See `stuckIn`. */
@@ -98,15 +101,19 @@ export function runBody(
   workMax = Infinity,
 ): Promise<Run> {
   const { learnt, options } = deployment;
-  const isReplay = options.replay !== undefined;
+  const isDisturbed = schedule.faults.length > 0 || schedule.hasDelays;
   if (schedule.keepsOrder) learnt.set(KEEPS_ORDER, []);
-  // A replay text states both kinds of order, and must repeat its run even if another order would pass.
-  const run = (): Promise<Run> =>
-    isReplay
-      ? runWithRemedies(deployment, body, schedule, workMax)
-      : withProgramOrder(() => runWithConnections(deployment, body, schedule, workMax), learnt);
-  if (isReplay && !schedule.relaysObjects) return run();
-  return withObjectRemedies(run, learnt, schedule.faults.length > 0 || schedule.hasDelays);
+  if (schedule.givesOriginals) learnt.set(GIVES_ORIGINALS, []);
+  // A replay text states the corrections that its search has needed, and must repeat its run even if another one would make it pass.
+  if (options.replay !== undefined) {
+    const replay = (): Promise<Run> => runWithRemedies(deployment, body, schedule, workMax);
+    return schedule.relaysObjects ? withObjectRemedies(replay, learnt, isDisturbed) : replay();
+  }
+  return withOwnObjects((watchesEscapes) => {
+    const planned = watchesEscapes ? { ...schedule, watchesEscapes } : schedule;
+    const run = (): Promise<Run> => runWithConnections(deployment, body, planned, workMax);
+    return withObjectRemedies(() => withProgramOrder(run, learnt), learnt, isDisturbed);
+  }, learnt);
 }
 
 /**
@@ -282,6 +289,7 @@ function attempt(
       reordering: services.order.reordering,
       overtaker: services.order.overtaker,
       toleratedError: isUndisturbed ? [...callErrors.values()].find(Boolean) : undefined,
+      hasHandedBack: !services.handedBack.isEmpty,
       hasWatched: services.escapes?.hasWatched ?? false,
       unfoundedWarnings: services.escapes?.unfoundedWarnings ?? [],
       stuckCallbacks: stuckIn(services.callsWithCallbacks),

@@ -38,6 +38,8 @@ export interface Schedule {
   readonly keepsOrder?: boolean;
   /** Whether a replay must first find the objects through which functions await events. See `ObjectRemedies`. */
   readonly relaysObjects?: boolean;
+  /** Whether a replay gives fakes their own objects in place of stand-ins, as its search did. See `HandedBack`. */
+  readonly givesOriginals?: boolean;
   readonly faults: readonly OperationFault[];
   /** The waits of the body end no earlier than this. Such a run is only compared with another, and has no text. */
   readonly waits?: WaitEnds;
@@ -57,6 +59,7 @@ export function formatSchedule(
     hasOverloads,
     keepsOrder,
     relaysObjects,
+    givesOriginals,
     faults,
   }: Schedule,
   { nameOf }: TestDeployment,
@@ -72,6 +75,7 @@ export function formatSchedule(
     hasOverloads && "overloads",
     keepsOrder && "ordered",
     relaysObjects && "objects",
+    givesOriginals && "originals",
     hasDelays && "delays",
     isSpread && "spread",
     ...placed,
@@ -80,6 +84,7 @@ export function formatSchedule(
     .join(", ");
 }
 
+const WORDS = ["v2", "v3", "v4", "overloads", "ordered", "objects", "originals", "delays", "spread"];
 const KINDS = [...FUNCTION_FAULTS, ...NODE_FAULTS, ...TEST_FAULTS].join("|");
 const FAULT = new RegExp(`^(${KINDS}) (before|after) (\\S+)#(\\d+)\\.(\\d+)(?: for (\\d+ ?(?:s|min)))?$`);
 
@@ -91,9 +96,7 @@ export function parseSchedule(text: string, { functions }: TestDeployment): Sche
   const [first = "", ...parts] = String(text).split(", ");
   if (!/^seed \d+$/.test(first)) throw invalid();
   const faults = parts
-    .filter(
-      (part) => !["v2", "v3", "v4", "overloads", "ordered", "objects", "delays", "spread"].includes(part),
-    )
+    .filter((part) => !WORDS.includes(part))
     .map((part) => {
       const [, kind, when, name = "", call, operation, length] = FAULT.exec(part) ?? [];
       // Call 0 is the test's client, whose calls can only be duplicated.
@@ -121,6 +124,7 @@ export function parseSchedule(text: string, { functions }: TestDeployment): Sche
     ...(parts.includes("overloads") && { hasOverloads: true }),
     ...(parts.includes("ordered") && { keepsOrder: true }),
     ...(parts.includes("objects") && { relaysObjects: true }),
+    ...(parts.includes("originals") && { givesOriginals: true }),
     faults,
   };
 }

@@ -145,7 +145,7 @@ export interface OrderedRun {
 }
 
 /** Returns undefined unless something has gone wrong in the run. */
-function problemIn({ outcome, inconclusive, toleratedError }: OrderedRun): string | undefined {
+export function problemIn({ outcome, inconclusive, toleratedError }: OrderedRun): string | undefined {
   if (!("error" in outcome) || inconclusive !== undefined) return toleratedError?.message;
   return isError(outcome.error) ? outcome.error.message : typeof outcome.error;
 }

@@ -1,5 +1,6 @@
 /** The parts of a fake that have stand-ins, and the rules that tell such a part from data. */
 
+import { runningActivation } from "../../../models/async/activation.ts";
 import { runningScope } from "../../../models/async/scope.ts";
 import { usesRelays } from "./events/listeners.ts";
 import { PROMISES, STREAMS } from "./events/remedies.ts";
@@ -68,6 +69,14 @@ export function originalOf(value: unknown, { service }: Part): object | undefine
   if (part?.service !== service) return undefined;
   part.flush?.();
   return part.current() as object;
+}
+
+/** Returns the form in which a fake gets a function's value that may hold stand-ins. See `HandedBack`. */
+export function handedBack(value: unknown, { service }: Part): unknown {
+  const services = runningActivation() && currentServices();
+  const handleOf = (each: object): Part | undefined =>
+    parts.get(each)?.service === service ? parts.get(each) : undefined;
+  return services ? services.handedBack.passed(value, handleOf) : value;
 }
 
 /** Each page of `list().next().next()` has the same name, so that the search learns its methods only once. */

@@ -25,6 +25,7 @@ import { Remedies } from "./events/remedies.ts";
 import { WakeUps } from "./events/wake-ups.ts";
 import { restoreArguments } from "./filled-arguments.ts";
 import { Fills } from "./fills.ts";
+import { HandedBack } from "./handed-back.ts";
 import { Callbacks } from "./identity/callbacks.ts";
 import type { Handling } from "./identity/method-source.ts";
 import { ReturnedCallbacks } from "./identity/returned.ts";
@@ -144,6 +145,7 @@ export class Services {
   readonly stored: StoredWrappers = new StoredWrappers(this.callbacks, this);
   readonly returned: ReturnedCallbacks;
   readonly fills: Fills;
+  readonly handedBack: HandedBack;
   readonly order: CallOrder;
   readonly connections: Connections;
   readonly earlyTurns: EarlyTurns = new EarlyTurns(this);
@@ -210,6 +212,7 @@ export class Services {
     this.escapes = watchesEscapes ? new Escapes(this) : undefined;
     this.connections = new Connections(this, simulation);
     this.fills = new Fills(learnt);
+    this.handedBack = new HandedBack(learnt);
     this.remedies = new Remedies(learnt);
     this.lists = new ListenerLists(this.remedies);
     this.wakeUps = new WakeUps(simulation, trace);

@@ -105,6 +105,12 @@ export const childrenOf = (value: object): unknown[] =>
     ? [...value.values()]
     : Object.keys(value).map((key) => Reflect.getOwnPropertyDescriptor(value, key)?.value);
 
+/** Every call of a fake searches its arguments for objects. A collection with more elements is probably data. */
+const SEARCHED_MAX = 100;
+
+export const isSmallHolder = (value: object): boolean =>
+  isHolder(value) && childrenOf(value).length <= SEARCHED_MAX;
+
 /** Node's emitter and the libraries that imitate it keep their listeners in this field, which a copy does not share. */
 export const holdsListeners = (value: object): boolean =>
   Object.hasOwn(value, "_events") && has(value, "on") && has(value, "removeListener");

@@ -20,6 +20,7 @@ import { CallbackStyle, callsBackEntry, noteCall, noticingHandler } from "./node
 import { FRAMES, Operation } from "./operation.ts";
 import { entryOfCall, noticeMisreads } from "./overloads.ts";
 import {
+  handedBack,
   hasPendingPromise,
   isAwaitedStream,
   isHandle,
@@ -91,7 +92,7 @@ export function standIn(
     {
       apply: (_, __, given) => callStandIn(part, given),
       construct(_, given, subclass) {
-        const inputs = forConstructor(part, given);
+        const inputs = forConstructor(part, given).map((each) => handedBack(each, part));
         const create = (): unknown =>
           Reflect.construct(
             current() as Method,
@@ -114,7 +115,7 @@ export function standIn(
         if (fields?.has(key)) return Boolean(fields.set(key, value));
         if (currentServices() !== undefined) {
           beforeWriting(part, key, value);
-          return storeMember(part, key, withListeners(part, value), (stored) =>
+          return storeMember(part, key, newValueOf(part, key, value), (stored) =>
             Reflect.set(current(), key, stored),
           );
         }
@@ -335,6 +336,12 @@ function withListeners(part: Part, given: unknown, remedy?: ObjectRemedy): unkno
   return remedy === undefined ? withRelays(given, giver) : withRemedy(given, giver, remedy);
 }
 
+/** The stand-in of the same member restores that member, as `storeMember` knows. */
+const newValueOf = (part: Part, key: string | symbol, value: unknown): unknown =>
+  parts.get(value as object)?.name === `${part.name}.${String(key)}`
+    ? value
+    : handedBack(withListeners(part, value), part);
+
 function forConstructor(part: Part, given: unknown[]): unknown[] {
   const giver = giverTo(part);
   if (giver === undefined || !given.some(isObject)) return given;
@@ -380,7 +387,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
       : undefined;
   function direct(wrapped: unknown[] = given): unknown {
     const inputs = given.map((each) => originalOf(each, part) ?? known(each) ?? each);
-    return call(inputs.map((each, i) => (each === given[i] ? wrapped[i] : each)));
+    return call(inputs.map((each, i) => (each === given[i] ? handedBack(wrapped[i], part) : each)));
   }
   if (activation === undefined) {
     const operation = services?.runningCall.getStore() as Operation | undefined;
@@ -482,11 +489,15 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     : exposed(handle);
 }
 
-/** Whether a fake's own operation is using a handle, such as a connection, that it may have found in its caller's async context. */
-function continuesOperation({ name, service, sharesAsyncContext }: Part, { runningCall }: Services): boolean {
-  const operation = runningCall.getStore() as Operation | undefined;
-  const isOwn = operation?.isOpen === true && operation.callee.service === service;
-  return sharesAsyncContext === true && isOwn && name.includes("()");
+/** Whether a fake's own operation is using a handle that a function has given to it, or that it may have found in an async context. */
+function continuesOperation(
+  { name, service, sharesAsyncContext, holders, current }: Part,
+  services: Services,
+): boolean {
+  const operation = services.runningCall.getStore() as Operation | undefined;
+  if (operation?.isOpen !== true || operation.callee.service !== service) return false;
+  if (sharesAsyncContext === true && name.includes("()")) return true;
+  return [current, ...holders].some((each) => services.handedBack.has(each)) && !services.strays.isInListener;
 }
 
 function callOutsideFunctions(part: Part, given: readonly unknown[], call: () => unknown): unknown {

@@ -95,7 +95,8 @@ export class StrayCalls {
     }
   }
 
-  private get isInListener(): boolean {
+  /** Whether the running code belongs to a callback that a function has given to a fake. */
+  get isInListener(): boolean {
     if (this.ofListeners.has(executionAsyncResource())) return true;
     const running = runningFrames();
     const mayBeEmitter: FrameTest = (frame) =>

@@ -4,12 +4,12 @@ import type { Activation } from "../../../../models/async/activation.ts";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
 import type { Services } from "../services.ts";
 import {
-  childrenOf,
   isClass,
   isFunction,
   isHolder,
   isObject,
   isOptions,
+  isSmallHolder,
   type Method,
   mayHideListeners,
   methodsOf,
@@ -21,9 +21,6 @@ import type { ObjectRemedy } from "./object-remedies.ts";
 import { changedCopy, classNameOf } from "./relayed-objects.ts";
 import { LISTENERS, listRemedy } from "./remedies.ts";
 import { type Receive, type Subscriber, subscriberOf } from "./subscriber.ts";
-
-/** Every call of a fake searches its arguments for objects. A larger collection is probably data. */
-const LIST_MAX = 100;
 
 /** Whether the run has relays. Call it only where a function may subscribe to the service. */
 export function usesRelays(service: string, { strays, remedies }: Services): boolean {
@@ -64,8 +61,7 @@ export function withRelays(given: unknown, giver: Giver, depth: number = OPTIONS
 export function withObjectRelays(given: unknown, giver: Giver, depth: number = OPTIONS_DEPTH): unknown {
   if (!isObject(given) || isProxy(given)) return given;
   const relayed = relayedObject(given, giver);
-  if (relayed !== undefined || depth === 0 || !isHolder(given)) return relayed ?? given;
-  if (childrenOf(given).length > LIST_MAX) return given;
+  if (relayed !== undefined || depth === 0 || !isSmallHolder(given)) return relayed ?? given;
   return changedCopy(given, (member) => withObjectRelays(member, giver, depth - 1));
 }
 
