@@ -97,15 +97,11 @@ export class StoredCallbacks {
    * listener in the fake once that holds the getter's object.
    */
   forGetters(to: Destination): (result: unknown) => unknown {
-    const { callbacks, stored } = this.host;
     const isShared = this.isShared(ANY_LISTENER, to, false);
-    return (result) => {
-      if (isShared || !isFunction(result) || isProxy(result) || !this.needsWrapper(result)) return result;
-      const isNew = callbacks.watched(result) === result;
-      return isNew && stored.locator.sharing.reachOfBody().visited.has(result)
+    return (result) =>
+      isShared || !isFunction(result) || isProxy(result) || !this.needsWrapper(result)
         ? result
         : this.wrapperOf(result, to);
-    };
   }
 
   /** Returns a result with the originals in place of the wrappers, as a function expects from `emitter.listeners(...)`. */

@@ -276,3 +276,18 @@ test("a test that passes without relays gets no further runs, and keeps its warn
   expect(body).toHaveBeenCalledTimes(runs + 1);
   expect(console.warn.mock.calls.join()).toContain("bus.charge(...) gets no faults");
 });
+
+test("a test that passes because of another listener keeps its operations", async () => {
+  const bus = external("bus", createBus);
+  async function f() {
+    const waiter = new Waiter();
+    await new Promise((receive, reject) => bus.later({ receive }).catch(reject));
+    await bus.later(waiter).then(() => waiter.event);
+    await bus.charge();
+  }
+  const { operations } = await checkEveryFault({ f }, (cluster) => cluster.call("f"), {
+    faults: [],
+    runs: 2,
+  });
+  expect(operations).toBe(2);
+});

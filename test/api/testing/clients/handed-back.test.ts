@@ -132,6 +132,9 @@ const createPool = () => {
       this.emit("ping");
     },
     busy: () => busy.size,
+    share({ connection }) {
+      this.emit("use", { _connection: connection });
+    },
   });
 };
 
@@ -178,10 +181,11 @@ test("a search still finds a bug in calls that a fake's original would let escap
   const pool = external("pool", createPool);
   async function f() {
     const received = [];
-    pool.on("use", ({ connection }) => received.push(connection));
-    pool.emit("use", { connection: await pool.connect() });
+    // A search does not watch this field, so no warning shows that the calls have escaped.
+    pool.on("use", ({ _connection }) => received.push(_connection));
+    pool.share({ connection: await pool.connect() });
     await received[0].charge().catch(() => received[0].charge());
-    await pool.ping();
+    await pool.ping().catch(() => {});
   }
   const { message, replay } = await failureOf(
     checkEveryFault({ f }, chargesOnce(pool), { faults: ["timeout"] }),

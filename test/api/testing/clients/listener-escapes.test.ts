@@ -777,10 +777,10 @@ test("a class gets no warning for its own objects, if a fake creates it", async 
   class Job {
     constructor(message) {
       this.message = message;
-      this.cache = { async load() {} };
+      this.cache = new Message(() => {});
     }
     async prepare() {
-      await this.cache.load();
+      await this.cache.touch();
     }
     async run() {
       await this.prepare();
@@ -811,8 +811,10 @@ test.each(["function", "body"])(
       remover === "body"
         ? [add, (cluster) => cluster.call("f").then(remove)]
         : [() => add().then(remove), (cluster) => cluster.call("f")];
-    await checkEveryFault({ f }, body, TWO_RUNS);
-    expect(listeners.size).toBe(0);
+    const sizes = [];
+    const noting = (cluster) => body(cluster).then(() => sizes.push(listeners.size));
+    await checkEveryFault({ f }, noting, TWO_RUNS);
+    expect(sizes).toEqual([0, 0]);
   },
 );
 
