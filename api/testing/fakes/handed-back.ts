@@ -110,7 +110,7 @@ export async function withOwnObjects<Each extends Run>(
   learnt: Learnt,
 ): Promise<Each> {
   const run = await attempt(false);
-  if ("value" in run.outcome || run.inconclusive !== undefined || !run.hasHandedBack) return run;
+  if (problemIn(run) === undefined || !run.hasHandedBack) return run;
   const known = new Set(learnt.keys());
   async function watched(...entries: string[]): Promise<Each> {
     for (const entry of entries) learnt.set(entry, []);
@@ -120,7 +120,8 @@ export async function withOwnObjects<Each extends Run>(
   }
   const trial = await watched(GIVES_ORIGINALS);
   // A failure may also come and go because of a module's state.
-  const control = "value" in trial.outcome && trial.inconclusive === undefined ? await watched() : undefined;
+  const control =
+    problemIn(trial) === undefined && trial.inconclusive === undefined ? await watched() : undefined;
   const isCause = control && problemIn(control) === problemIn(run) && !hasLostOperations(trial, control);
   if (isCause) learnt.set(GIVES_ORIGINALS, []);
   // After a failure, the stand-ins must show the fakes of the reported run.

@@ -497,7 +497,9 @@ function continuesOperation(
   const operation = services.runningCall.getStore() as Operation | undefined;
   if (operation?.isOpen !== true || operation.callee.service !== service) return false;
   if (sharesAsyncContext === true && name.includes("()")) return true;
-  return [current, ...holders].some((each) => services.handedBack.has(each)) && !services.strays.isInListener;
+  // A function's own code could also make this call, if the fake has got a listener or an object of that function.
+  const mayRunFunction = services.strays.mayHaveListeners(service) || services.remedies.objects.mayBeInFakes;
+  return !mayRunFunction && [current, ...holders].some((each) => services.handedBack.has(each));
 }
 
 function callOutsideFunctions(part: Part, given: readonly unknown[], call: () => unknown): unknown {

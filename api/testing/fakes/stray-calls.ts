@@ -59,6 +59,10 @@ export class StrayCalls {
     this.observed.add(service);
   }
 
+  mayHaveListeners(service: string): boolean {
+    return this.observed.has(service);
+  }
+
   noteCallback(callback: Method): void {
     const code = implementationOf(callback);
     this.callbacks.set(`${Reflect.getOwnPropertyDescriptor(code, "name")?.value} ${sourceOf(code)}`, code);
@@ -95,8 +99,7 @@ export class StrayCalls {
     }
   }
 
-  /** Whether the running code belongs to a callback that a function has given to a fake. */
-  get isInListener(): boolean {
+  private get isInListener(): boolean {
     if (this.ofListeners.has(executionAsyncResource())) return true;
     const running = runningFrames();
     const mayBeEmitter: FrameTest = (frame) =>

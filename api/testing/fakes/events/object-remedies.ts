@@ -48,6 +48,11 @@ export class ObjectRemedies {
     return undefined;
   }
 
+  /** Whether a function has given a fake an object with methods, or has read a list to which it may have added one. */
+  get mayBeInFakes(): boolean {
+    return this.areInUse || this.candidates.size > 0;
+  }
+
   get untried(): ObjectRemedy[] {
     return [...this.candidates].slice(-TRIALS_MAX).reverse();
   }

@@ -226,16 +226,47 @@ test("a failure that depends on a module's state is reported", async () => {
   await expect(runOnce({ f }, body)).rejects.toThrow(/^calls/);
 });
 
-test("a listener keeps its warning for a connection that the fake also holds", async () => {
-  const pool = external("pool", createPool);
+test("a search finds a bug although the body tolerates the error that a stand-in causes", async () => {
+  const db = external("db", () =>
+    createDatabase(
+      ({ session }, sessions) => sessions.includes(session) || Promise.reject(new Error("unknown")),
+    ),
+  );
   async function f() {
-    const connection = await pool.connect();
-    pool.current = connection;
-    pool.on("ping", () => void connection.charge());
-    await pool.ping();
+    await db.find({ session: await db.startSession() }).toArray();
+    await db.charge().catch(() => db.charge());
   }
-  const body = vi.fn((cluster) => cluster.call("f"));
-  const { runs } = await checkEveryFault({ f }, body, { faults: [], runs: 2 });
-  expect(console.warn.mock.calls.join()).toContain("pool.connect().charge(...) gets no faults");
-  expect(body).toHaveBeenCalledTimes(runs);
+  await expect(checkEveryFault({ f }, chargesOnce(db), { faults: ["timeout"] })).rejects.toThrow(/^charges/);
+});
+
+test.each([
+  ["a listener", (bus, run) => bus.add({ run })],
+  ["a method of an instance", (bus, run) => bus.add(Object.create({ run }))],
+  ["a listener in the fake's list", (bus, run) => bus.jobs.push({ run })],
+])("%s keeps its warning for a connection that the fake also holds", async (_, add) => {
+  const bus = external("bus", () => ({
+    jobs: [],
+    add(job) {
+      this.jobs.push(job);
+    },
+    connect: async () => ({ async charge() {} }),
+    async work() {
+      await this.jobs[0].run();
+    },
+  }));
+  async function f() {
+    const connection = await bus.connect();
+    bus.current = connection;
+    add(bus, () => Promise.resolve().then(() => connection.charge()));
+    await bus.work();
+  }
+  await checkEveryFault({ f }, (cluster) => cluster.call("f"), { faults: [], runs: 2 });
+  expect(console.warn.mock.calls.join()).toContain("bus.connect().charge(...) gets no faults");
+});
+
+test("a test that passes with a stand-in in its fake gets no further runs", async () => {
+  const pool = external("pool", createPool);
+  const f = async () => pool.releaseAll([await pool.connect()]);
+  const body = vi.fn((cluster) => cluster.call("f").catch(() => {}));
+  expect(body).toHaveBeenCalledTimes((await checkEveryFault({ f }, body, { runs: 8 })).runs);
 });
