@@ -37,9 +37,10 @@ interface ReturnedCall extends Call {
   readonly end: AsyncResource;
 }
 
-/** The operations of one function. For each storage, it has the number of them that were examined, and the last that entered a value. */
 interface History {
+  /** The operations of one function. */
   readonly calls: ReturnedCall[];
+  /** For each storage, the number of calls that have been examined, and the last of them that entered a value. */
   readonly storages: Map<object, { checked: number; entering?: ReturnedCall }>;
 }
 

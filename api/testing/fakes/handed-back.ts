@@ -33,7 +33,7 @@ function handlesIn(value: unknown, handleOf: HandleOf, depth: number): Handle[] 
   return members.flatMap((each) => handlesIn(each, handleOf, depth - 1));
 }
 
-/** A copy would not do, because the fake may change a function's list or options. */
+/** The fake gets a view instead of a copy, because it may change a function's list or options. */
 function viewWith(holder: object, show: (member: unknown) => unknown): object {
   if (isCollection(holder)) {
     const stored = (shown: unknown): unknown =>
@@ -46,7 +46,7 @@ function viewWith(holder: object, show: (member: unknown) => unknown): object {
 }
 
 export class HandedBack {
-  /** Has the member `current` of each such stand-in. */
+  /** Identifies the stand-ins that fakes have got, each by the function that returns its object. */
   private readonly handles = new Set<unknown>();
   /** A list or an options object keeps its view, so that the fake can compare it. */
   private readonly views = new WeakMap<object, object>();

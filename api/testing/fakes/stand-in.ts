@@ -336,7 +336,7 @@ function withListeners(part: Part, given: unknown, remedy?: ObjectRemedy): unkno
   return remedy === undefined ? withRelays(given, giver) : withRemedy(given, giver, remedy);
 }
 
-/** The stand-in of the same member restores that member, as `storeMember` knows. */
+/** Assigning a member's own stand-in undoes a spy, so `storeMember` must get that stand-in unchanged. */
 const newValueOf = (part: Part, key: string | symbol, value: unknown): unknown =>
   parts.get(value as object)?.name === `${part.name}.${String(key)}`
     ? value

@@ -245,7 +245,7 @@ export class Escapes {
     for (const each of [...copies.values(), ...shared]) if (isObject(each)) objects.noteOwn(each);
     const reason = `${name}(...) gave its object to a method of an argument; pass an async function instead`;
     const [to, given] = [{ name: `${name}(...)`, roots }, codeIn(inputs)];
-    // A frozen object is its own copy.
+    // An operation does not copy a frozen object, so `copies` lacks it.
     for (const each of given) if (Object.isFrozen(each) && !others.has(each)) objects.noteOwn(each);
     for (const input of new Set([...inputs, ...given])) this.givenObjects.watch(input, to, reason);
     for (const each of given.filter((each) => objects.isOwn(each) && !isHolder(each) && !isFunction(each))) {

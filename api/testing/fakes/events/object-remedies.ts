@@ -68,7 +68,10 @@ interface Run {
   readonly inconclusive: string | undefined;
 }
 
-/** A fake also calls hooks and loggers. Relays for those would only hide why a function is stuck. */
+/**
+ * Whether a remedy has passed on an event that a function awaited. A fake also calls hooks and loggers, and relays for those would
+ * only hide why a function is stuck.
+ */
 function helps(remedy: ObjectRemedy, before: Run, after: Run): boolean {
   if ("value" in before.outcome && "error" in after.outcome) return false;
   const hasCured = !before.remedies.isStuck && !after.remedies.areNeeded;
