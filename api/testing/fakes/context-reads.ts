@@ -21,7 +21,8 @@ interface Reader {
 
 interface Call {
   readonly reader: Reader;
-  readonly inCaller: InContext;
+  /** Has the values with which the function made the call. */
+  readonly caller: AsyncResource;
   /** Has the values with which the method began. Any other value is one that the fake has set. */
   readonly start: AsyncResource;
 }
@@ -80,7 +81,9 @@ export class ContextReads {
   call<Value>(operation: Caller, reader: Reader, inCaller: InContext, method: () => Value): Value {
     if (reader.sharesAsyncContext === false) return method();
     this.watchReads();
-    const call = { reader, inCaller, start: new AsyncResource("MethodStart") };
+    // Before Node.js 24, `enterWith` changes the snapshot in which it runs, so this copies the caller's values.
+    const caller = inCaller(() => new AsyncResource("Caller"));
+    const call = { reader, caller, start: new AsyncResource("MethodStart") };
     if (!operation.hasCallersContext) this.calls.set(operation, call);
     try {
       return method();
@@ -113,10 +116,10 @@ export class ContextReads {
     const [value, call] = [read(), this.calls.get(this.runningCall.getStore()!)];
     // The fake has set this value itself.
     if (call !== undefined && !Object.is(call.start.runInAsyncScope(read), value)) return undefined;
-    const ofCaller = call === undefined ? value : call.inCaller(read);
+    const ofCaller = call === undefined ? value : call.caller.runInAsyncScope(read);
     // In plain Node.js, a method runs in its caller's turn until its first `await`, so that caller gets a value which it enters.
     const entering = this.lastToEnter(storage, read);
-    if (entering !== undefined && Object.is(entering.inCaller(read), ofCaller))
+    if (entering !== undefined && Object.is(entering.caller.runInAsyncScope(read), ofCaller))
       return Object.is(entering.end.runInAsyncScope(read), value) ? undefined : lostValue(entering.reader);
     return call && ofCaller !== undefined && !Object.is(ofCaller, value)
       ? hiddenValue(call.reader)
