@@ -25,12 +25,13 @@ interface Handle {
 /** Recognises the stand-ins of one fake. */
 type HandleOf = (value: object) => Handle | undefined;
 
-function handlesIn(value: unknown, handleOf: HandleOf, depth: number): Handle[] {
+function handlesIn(value: unknown, handleOf: HandleOf, depth: number, seen = new Set<object>()): Handle[] {
   if (!isObject(value)) return [];
   if (isProxy(value)) return [handleOf(value) ?? []].flat();
-  if (depth === 0 || !isSmallHolder(value)) return [];
+  if (depth === 0 || seen.has(value) || !isSmallHolder(value)) return [];
+  seen.add(value);
   const members = value instanceof Map ? [...value].flat() : childrenOf(value);
-  return members.flatMap((each) => handlesIn(each, handleOf, depth - 1));
+  return members.flatMap((each) => handlesIn(each, handleOf, depth - 1, seen));
 }
 
 /** The fake gets a view instead of a copy, because it may change a function's list or options. */

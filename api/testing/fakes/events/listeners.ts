@@ -18,7 +18,7 @@ import {
 } from "../shapes.ts";
 import { listenersIn } from "./listener-lists.ts";
 import type { ObjectRemedy } from "./object-remedies.ts";
-import { changedCopy, classNameOf } from "./relayed-objects.ts";
+import { changedCopy, changedOnce, classNameOf } from "./relayed-objects.ts";
 import { LISTENERS, listRemedy } from "./remedies.ts";
 import { type Receive, type Subscriber, subscriberOf } from "./subscriber.ts";
 
@@ -58,11 +58,16 @@ export function withRelays(given: unknown, giver: Giver, depth: number = OPTIONS
 }
 
 /** Returns a value in which only the objects have relays. */
-export function withObjectRelays(given: unknown, giver: Giver, depth: number = OPTIONS_DEPTH): unknown {
+export function withObjectRelays(
+  given: unknown,
+  giver: Giver,
+  depth: number = OPTIONS_DEPTH,
+  known: Map<object, object> = new Map(),
+): unknown {
   if (!isObject(given) || isProxy(given)) return given;
   const relayed = relayedObject(given, giver);
   if (relayed !== undefined || depth === 0 || !isSmallHolder(given)) return relayed ?? given;
-  return changedCopy(given, (member) => withObjectRelays(member, giver, depth - 1));
+  return changedOnce(given, known, (member) => withObjectRelays(member, giver, depth - 1, known));
 }
 
 /** Returns the proxy for an object, if the run has the remedy for its class. */

@@ -17,6 +17,20 @@ export function classNameOf(value: object): string {
   return String(isFunction(type) ? storedIn(type, "name") : "Object");
 }
 
+/** Like `changedCopy`, but examines each holder of a graph only once. `known` has the results so far. */
+export function changedOnce(
+  holder: object,
+  known: Map<object, object>,
+  change: (member: unknown) => unknown,
+): object {
+  if (!known.has(holder)) {
+    // A cycle leads back to the unchanged holder.
+    known.set(holder, holder);
+    known.set(holder, changedCopy(holder, change));
+  }
+  return known.get(holder)!;
+}
+
 /** Returns a copy of a collection or a plain object with changed members, or the value itself if no member changes. */
 export function changedCopy(holder: object, change: (member: unknown) => unknown): object {
   const entries: [unknown, unknown][] =
@@ -52,11 +66,11 @@ export class RelayedObjects {
   }
 
   /** Returns the form in which the fake gets a value. */
-  relayed(value: unknown, depth: number = OPTIONS_DEPTH): unknown {
+  relayed(value: unknown, depth: number = OPTIONS_DEPTH, known: Map<object, object> = new Map()): unknown {
     if (!isObject(value) || isProxy(value) || this.ofFake.has(value)) return value;
     if (isFunction(value) || mayHideListeners(value)) return this.proxyOf(value);
     if (depth === 0 || !isHolder(value)) return value;
-    return changedCopy(value, (member) => this.relayed(member, depth - 1));
+    return changedOnce(value, known, (member) => this.relayed(member, depth - 1, known));
   }
 
   private originalOf(value: unknown): unknown {

@@ -270,3 +270,13 @@ test("a test that passes with a stand-in in its fake gets no further runs", asyn
   const body = vi.fn((cluster) => cluster.call("f").catch(() => {}));
   expect(body).toHaveBeenCalledTimes((await checkEveryFault({ f }, body, { runs: 8 })).runs);
 });
+
+test("the search for objects in an argument ends if that has cycles", async () => {
+  const graph = new Map();
+  for (let i = 0; i < 100; i++) graph.set(i, graph);
+  const values = vi.spyOn(graph, "values");
+  const db = external("db", () => ({ sizeOf: ({ size }) => size, async ping() {} }));
+  const f = () => db.ping().then(() => db.sizeOf(graph));
+  expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toBe(100);
+  expect(values.mock.calls.length).toBeLessThan(5000);
+});
