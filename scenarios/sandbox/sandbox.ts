@@ -12,7 +12,7 @@ import timerPromises, * as timerPromiseBindings from "node:timers/promises";
 import { format } from "node:util";
 import { knownFunctions } from "../../models/applications/program-registry.ts";
 import { runningScope, useSandbox } from "../../models/async/scope.ts";
-import { inTurn, withUserContext } from "./async-context.ts";
+import { inTurn, OwnStorage, withUserContext } from "./async-context.ts";
 import { drainMicrotasks, inTask } from "./microtasks.ts";
 import { runCallback, watchForMistakes } from "./mistakes.ts";
 import { type AnyFunction, type Builtin, Patches } from "./patches.ts";
@@ -27,7 +27,8 @@ const BUILTINS: readonly Builtin[] = [
 
 const storage = new AsyncLocalStorage();
 
-export const isSandboxStorage = (value: object): boolean => value === storage;
+export const isStorageOfUser = (value: object): boolean =>
+  value !== storage && !(value instanceof OwnStorage);
 
 /** Runs synchronous code that may simulate async functions. */
 export function inSandbox<Value>(code: () => Value): Promise<Value> {

@@ -5,9 +5,9 @@
  */
 
 import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
-import { type Activation, runningActivation } from "../../../models/async/activation.ts";
-import { type InContext, OwnStorage } from "../../../scenarios/sandbox/async-context.ts";
-import { isSandboxStorage } from "../../../scenarios/sandbox/sandbox.ts";
+import type { InContext, OwnStorage } from "../../../scenarios/sandbox/async-context.ts";
+import { isStorageOfUser } from "../../../scenarios/sandbox/sandbox.ts";
+import { EnteredValues, type Step } from "./entered-values.ts";
 import type { Replacements } from "./replacements.ts";
 import { fileOf, runningFrames } from "./running-code.ts";
 import type { Method } from "./shapes.ts";
@@ -21,6 +21,7 @@ interface Reader {
 
 interface Call {
   readonly reader: Reader;
+  readonly isInCallback: boolean;
   /** Has the values with which the function made the call. */
   readonly caller: AsyncResource;
   /** Has the values with which the method began. Any other value is one that the fake has set. */
@@ -29,20 +30,14 @@ interface Call {
 
 /** The parts of an `Operation` that decide which values its method sees. */
 interface Caller {
-  readonly activation: Activation;
   readonly hasCallersContext: boolean;
+  readonly isInCallback: boolean;
 }
 
-interface ReturnedCall extends Call {
+interface EnteringCall {
+  readonly reader: Reader;
   /** Has the values with which the method reached its first `await`. */
   readonly end: AsyncResource;
-}
-
-interface History {
-  /** The operations of one function. */
-  readonly calls: ReturnedCall[];
-  /** For each storage, the number of calls that have been examined, and the last of them that entered a value. */
-  readonly storages: Map<object, { checked: number; entering?: ReturnedCall }>;
 }
 
 interface Warning {
@@ -67,7 +62,8 @@ export class ContextReads {
   /** For each service, a warning about the first read that has missed a value. */
   readonly warnings: Map<string, string> = new Map();
   private readonly calls = new WeakMap<object, Call>();
-  private readonly histories = new WeakMap<Activation, History>();
+  private readonly steps = new WeakMap<Caller, Step<EnteringCall>>();
+  private readonly entered = new EnteredValues<EnteringCall>();
   private readonly replacements: Replacements;
   private readonly runningCall: OwnStorage<object>;
   private isWatching = false;
@@ -77,30 +73,36 @@ export class ContextReads {
     this.runningCall = runningCall;
   }
 
-  /** Runs the method of an operation until its first `await`. */
-  call<Value>(operation: Caller, reader: Reader, inCaller: InContext, method: () => Value): Value {
-    if (reader.sharesAsyncContext === false) return method();
-    this.watchReads();
-    // Before Node.js 24, `enterWith` changes the snapshot in which it runs, so this copies the caller's values.
-    const caller = inCaller(() => new AsyncResource("Caller"));
-    const call = { reader, caller, start: new AsyncResource("MethodStart") };
-    if (!operation.hasCallersContext) this.calls.set(operation, call);
-    try {
-      return method();
-    } finally {
-      const history: History = this.histories.get(operation.activation) ?? { calls: [], storages: new Map() };
-      this.histories.set(operation.activation, history);
-      history.calls.push({ ...call, end: new AsyncResource("MethodReturn") });
-    }
+  /** Call it when a function starts an operation. */
+  noteStart(operation: Caller, reader: Reader): void {
+    if (reader.sharesAsyncContext === false) return;
+    this.watchStorages();
+    this.steps.set(operation, this.entered.noteOperation());
   }
 
-  private watchReads(): void {
+  /** Runs the method of an operation until its first `await`. */
+  call<Value>(operation: Caller, reader: Reader, inCaller: InContext, method: () => Value): Value {
+    const step = this.steps.get(operation);
+    if (step === undefined) return method();
+    if (!operation.hasCallersContext) {
+      // Before Node.js 24, `enterWith` changes the snapshot in which it runs, so this copies the caller's values.
+      const [caller, start] = [inCaller(() => new AsyncResource("Caller")), new AsyncResource("MethodStart")];
+      this.calls.set(operation, { reader, isInCallback: operation.isInCallback, caller, start });
+    }
+    return this.entered.inMethod(step, method, () => ({ reader, end: new AsyncResource("MethodReturn") }));
+  }
+
+  end(): void {
+    this.entered.end();
+  }
+
+  private watchStorages(): void {
     if (this.isWatching) return;
     this.isWatching = true;
+    this.entered.watch(this.replacements);
     const apply = (getStore: Method, storage: object): unknown => {
       const read = (): unknown => getStore.call(storage);
-      const isOfUser = !(storage instanceof OwnStorage) && !isSandboxStorage(storage);
-      const warning = isOfUser ? this.warningFor(storage, read) : undefined;
+      const warning = isStorageOfUser(storage) ? this.warningFor(storage, read) : undefined;
       if (warning === undefined || this.warnings.has(warning.service)) return read();
       // `AsyncLocalStorage.run` reads the value that it is about to replace, which is not a use of that value.
       if (!runningFrames(1, apply).some((frame) => fileOf(frame).startsWith("node:")))
@@ -116,27 +118,13 @@ export class ContextReads {
     const [value, call] = [read(), this.calls.get(this.runningCall.getStore()!)];
     // The fake has set this value itself.
     if (call !== undefined && !Object.is(call.start.runInAsyncScope(read), value)) return undefined;
-    const ofCaller = call === undefined ? value : call.caller.runInAsyncScope(read);
-    // In plain Node.js, a method runs in its caller's turn until its first `await`, so that caller gets a value which it enters.
-    const entering = this.lastToEnter(storage, read);
-    if (entering !== undefined && Object.is(entering.caller.runInAsyncScope(read), ofCaller))
+    const entering = this.entered.enteringCallOf(storage);
+    if (entering !== undefined)
       return Object.is(entering.end.runInAsyncScope(read), value) ? undefined : lostValue(entering.reader);
-    return call && ofCaller !== undefined && !Object.is(ofCaller, value)
-      ? hiddenValue(call.reader)
-      : undefined;
-  }
-
-  /** Returns the running function's latest operation whose method has entered a value in a storage. */
-  private lastToEnter(storage: object, read: () => unknown): ReturnedCall | undefined {
-    const activation = runningActivation() ?? (this.runningCall.getStore() as Caller | undefined)?.activation;
-    const history = activation && this.histories.get(activation);
-    if (history === undefined) return undefined;
-    const known = history.storages.get(storage) ?? { checked: 0 };
-    history.storages.set(storage, known);
-    for (; known.checked < history.calls.length; known.checked++) {
-      const call = history.calls[known.checked]!;
-      if (!Object.is(call.start.runInAsyncScope(read), call.end.runInAsyncScope(read))) known.entering = call;
-    }
-    return known.entering;
+    if (call === undefined) return undefined;
+    const ofCaller = call.caller.runInAsyncScope(read);
+    // A callback's operations get the values of the fake's transaction, which that callback may lack.
+    const isIntended = Object.is(ofCaller, value) || (call.isInCallback && ofCaller === undefined);
+    return isIntended ? undefined : hiddenValue(call.reader);
   }
 }

@@ -136,6 +136,8 @@ export class Operation implements Passer {
   private hasAsyncCallback = false;
   /** Whether the method runs in an async context that includes its caller's values. */
   hasCallersContext = false;
+  /** Whether the callback of another operation has made this call. */
+  isInCallback = false;
   private hasRunCallback = false;
   private reply = (): void => {};
   private wakeCaller = (): void => {};
@@ -160,7 +162,9 @@ export class Operation implements Passer {
   start(given: unknown[]): Promise<unknown> {
     const { services, callee, activation } = this;
     if (!activation.scope.admits(callee.name)) return new Promise(() => {});
+    services.contextReads.noteStart(this, callee);
     const [inContext, inCaller] = [services.callbackContext.getStore(), AsyncLocalStorage.snapshot()];
+    this.isInCallback = inContext !== undefined;
     const { copy: inputs, ...sent } = this.sent(given, (callback) => this.passed(callback, given));
     const filled = new FilledArguments(callee, given, sent);
     this.filled = filled;
@@ -222,7 +226,7 @@ export class Operation implements Passer {
     };
     const { name, service, origin } = callee;
     const isOrdered = callee.isOrdered || isDeclared(callee.connection);
-    const target = { name, service, isOrdered, isIndirect: callee.isIndirect || inContext !== undefined };
+    const target = { name, service, isOrdered, isIndirect: callee.isIndirect || this.isInCallback };
     this.caller.endListeners.add(this.close);
     const steps = this.steps(target, origin?.given ?? given, begin, inCaller);
     return activation.scope.promise(name, this.site, (settle) => activation.drive(steps, settle));

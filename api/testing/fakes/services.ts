@@ -339,6 +339,7 @@ export class Services {
     this.borrowed.end();
     this.members.end();
     this.earlyTurns.end();
+    this.contextReads.end();
     this.runningCall.disable();
     this.callbackContext.disable();
   }

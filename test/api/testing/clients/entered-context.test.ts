@@ -80,10 +80,26 @@ test("each call reads the values that it reads in a process of its own", { timeo
   ),
 );
 
-const logIns = fc.array(fc.constantFrom("logIn", "logIn", "lateLogIn", "inScope", "enter", "read", "user"), {
-  minLength: 1,
-  maxLength: 6,
-});
+/** Each runs a helper's steps. They differ in whether a value that the helper enters reaches the code after it. */
+const HELPERS = {
+  direct: (steps) => steps(),
+  afterAwait: (steps) => Promise.resolve().then(steps),
+  afterTimer: (steps) => new Promise((resolve) => setTimeout(() => resolve(steps()), 1)),
+  inScope: (steps, name) => user.run(name, steps),
+  // Node.js does not restore the value after an `exit` that had no value to remove.
+  outOfScope: (steps, name) => user.run(name, () => user.exit(steps)),
+  bound: (steps) => AsyncResource.bind(steps)(),
+};
+
+const { logIns } = fc.letrec((tie) => ({
+  logIns: fc.array(tie("step"), { minLength: 1, maxLength: 5 }),
+  step: fc.oneof(
+    { maxDepth: 2 },
+    fc.constantFrom("logIn", "logIn", "logOut", "lateLogIn", "inScope", "enter", "leave", "read", "user"),
+    fc.constantFrom("logIn", "read"),
+    fc.record({ helper: fc.constantFrom(...Object.keys(HELPERS)), steps: tie("logIns") }),
+  ),
+}));
 
 test("a warning appears exactly if code misses a value that a method has entered", { timeout: 0 }, () =>
   fc.assert(
@@ -91,16 +107,20 @@ test("a warning appears exactly if code misses a value that a method has entered
       console.warn.mockClear();
       const create = () => ({
         ...createClient(),
+        logOut: async () => user.enterWith(undefined),
         lateLogIn: async (name) => user.enterWith(await wait(1).then(() => name)),
-        inScope: async (name) => user.run(name, read),
+        inScope: async (name) => user.run(name, () => {}),
       });
-      async function run(client) {
-        const seen = [];
-        for (const [i, step] of program.entries())
-          if (step === "enter") user.enterWith(`own ${i}`);
+      async function run(client, steps = [...program, "read"], seen = [], path = "") {
+        for (const [i, step] of steps.entries()) {
+          const name = `${path}.${i}`;
+          if (step.helper) await HELPERS[step.helper](() => run(client, step.steps, seen, name), name);
+          else if (step === "enter") user.enterWith(name);
+          else if (step === "leave") user.enterWith(undefined);
           else if (step === "read") seen.push(read());
           else if (step === "user") seen.push(await client.user());
-          else await client[step](`client ${i}`);
+          else await client[step](name);
+        }
         return seen;
       }
       const expected = await inNewContext(() => run(create()));
@@ -108,9 +128,10 @@ test("a warning appears exactly if code misses a value that a method has entered
       const seen = await runOnce({ f: () => run(client) }, (cluster) => cluster.call("f"));
       const warnings = console.warn.mock.calls.flat();
       expect(warnings).toHaveLength(isDeepStrictEqual(seen, expected) ? 0 : 1);
-      if (sharesAsyncContext) for (const each of warnings) expect(each).toMatch(/^client\.logIn.* sets an/);
+      if (sharesAsyncContext)
+        for (const each of warnings) expect(each).toMatch(/^client\.log(In|Out).* sets an/);
     }),
-    { seed: 1, numRuns: Number(process.env.CONTEXT_RUNS ?? 200) },
+    { seed: 1, numRuns: Number(process.env.CONTEXT_RUNS ?? 400) },
   ),
 );
 
