@@ -13,7 +13,7 @@ import { KEEPS_ORDER, type OrderedRun, withProgramOrder } from "./fakes/call-ord
 import { withObjectRemedies } from "./fakes/events/object-remedies.ts";
 import { KEEPS_DELAYS, type Remedies, withRemedies } from "./fakes/events/remedies.ts";
 import { serviceNames } from "./fakes/external.ts";
-import { GIVES_ORIGINALS, withOwnObjects } from "./fakes/handed-back.ts";
+import { GIVES_ORIGINALS, withHandedBackOriginals } from "./fakes/handed-back.ts";
 import type { Bypass } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
 import { isIgnored, mistakenIn, stuckIn } from "./fakes/node-callbacks.ts";
@@ -109,7 +109,7 @@ export function runBody(
     const replay = (): Promise<Run> => runWithRemedies(deployment, body, schedule, workMax);
     return schedule.relaysObjects ? withObjectRemedies(replay, learnt, isDisturbed) : replay();
   }
-  return withOwnObjects((watchesEscapes) => {
+  return withHandedBackOriginals((watchesEscapes) => {
     const planned = watchesEscapes ? { ...schedule, watchesEscapes } : schedule;
     const run = (): Promise<Run> => runWithConnections(deployment, body, planned, workMax);
     return withObjectRemedies(() => withProgramOrder(run, learnt), learnt, isDisturbed);

@@ -8,8 +8,16 @@ import type { OperationMonitor } from "../../../models/system/operations/monitor
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import type { TestDeployment } from "../deployment.ts";
 import { type OrderedRun, problemIn } from "./call-order.ts";
-import { viewOf } from "./collection-view.ts";
-import { childrenOf, isCollection, isObject, isSmallHolder, OPTIONS_DEPTH } from "./shapes.ts";
+import {
+  childrenOf,
+  fieldsOf,
+  isCollection,
+  isObject,
+  isRecord,
+  isSmallHolder,
+  OPTIONS_DEPTH,
+} from "./shapes.ts";
+import { objectView, viewOf } from "./views.ts";
 
 type Learnt = TestDeployment["learnt"];
 
@@ -28,9 +36,11 @@ type HandleOf = (value: object) => Handle | undefined;
 function handlesIn(value: unknown, handleOf: HandleOf, depth: number, seen = new Set<object>()): Handle[] {
   if (!isObject(value)) return [];
   if (isProxy(value)) return [handleOf(value) ?? []].flat();
-  if (depth === 0 || seen.has(value) || !isSmallHolder(value)) return [];
+  // An instance with methods keeps its stand-ins, because the calls of those methods must remain operations.
+  if (depth === 0 || seen.has(value) || !(isSmallHolder(value) || isRecord(value))) return [];
   seen.add(value);
-  const members = value instanceof Map ? [...value].flat() : childrenOf(value);
+  const members =
+    value instanceof Map ? [...value].flat() : isCollection(value) ? childrenOf(value) : fieldsOf(value);
   return members.flatMap((each) => handlesIn(each, handleOf, depth - 1, seen));
 }
 
@@ -41,9 +51,7 @@ function viewWith(holder: object, show: (member: unknown) => unknown): object {
       [...holder.keys()].find((key) => show(key) === shown) ?? shown;
     return viewOf(holder, show, { shown: show, stored });
   }
-  // A proxy must show the members of a frozen target unchanged.
-  const target = Object.isFrozen(holder) ? { ...holder } : holder;
-  return new Proxy(target, { get: (_, key) => show(Reflect.get(holder, key)) });
+  return objectView(holder, { get: (_, key) => show(Reflect.get(holder, key)) });
 }
 
 export class HandedBack {
@@ -106,7 +114,7 @@ function hasLostOperations(trial: Run, control: Run): boolean {
 }
 
 /** Makes a run. If a stand-in in a fake has made it fail, gives fakes their own objects from now on, and returns the repeated run. */
-export async function withOwnObjects<Each extends Run>(
+export async function withHandedBackOriginals<Each extends Run>(
   attempt: (watchesEscapes: boolean) => Promise<Each>,
   learnt: Learnt,
 ): Promise<Each> {

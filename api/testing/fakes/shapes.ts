@@ -105,6 +105,15 @@ export const childrenOf = (value: object): unknown[] =>
     ? [...value.values()]
     : Object.keys(value).map((key) => Reflect.getOwnPropertyDescriptor(value, key)?.value);
 
+/** Lists the values of all own fields, including those that are not enumerable or have a symbol as their key. */
+export const fieldsOf = (value: object): unknown[] =>
+  Reflect.ownKeys(value).map((key) => Reflect.getOwnPropertyDescriptor(value, key)?.value);
+
+export function isReadOnly(value: object, key: PropertyKey): boolean {
+  const member = Reflect.getOwnPropertyDescriptor(value, key);
+  return member?.configurable === false && member.writable === false;
+}
+
 /** Every call of a fake searches its arguments for objects. A collection with more elements is probably data. */
 const SEARCHED_MAX = 100;
 
@@ -141,19 +150,58 @@ export const isConnection = (value: unknown): boolean =>
 export const isBuiltIn = (value: unknown): boolean =>
   tagOf(value) !== "Object" && (tagOf(value) in globalThis || /^Generator$| Iterator$/.test(tagOf(value)));
 
-/** Whether a value is a class, an instance or an object with a getter. A fake may reach a function's code through each. */
+/** Whether a prototype is that of a value's built-in class, or of a further class of the platform such as `Buffer`. */
+function isOfPlatform(prototype: object, tag: string): boolean {
+  const type: unknown = Reflect.getOwnPropertyDescriptor(prototype, "constructor")?.value;
+  const name = isFunction(type) ? String(storedIn(type, "name")) : tag;
+  // A class of another realm has only the name of the global one.
+  return name === tag || [name, tag].some((each) => Reflect.get(globalThis, each)?.prototype === prototype);
+}
+
+/** Lists the methods that subclasses and fields add to a built-in object, as in `class Router extends Map`. */
+export function addedMethodsOf(value: object): Member[] {
+  const tag = tagOf(value);
+  // An operation's promise is of a subclass.
+  if (tag === "Promise") return [];
+  // A list may have a great many keys.
+  const keys = Array.isArray(value) || ArrayBuffer.isView(value) ? [] : Object.keys(value);
+  const members = keys.map((key) => memberOf(value, key));
+  let holder = Object.getPrototypeOf(value);
+  for (; holder !== null && !isOfPlatform(holder, tag); holder = Object.getPrototypeOf(holder))
+    members.push(...Reflect.ownKeys(holder).map((key) => memberOf(holder, key)));
+  return members.filter((each) => each.key !== "constructor" && isFunction(each.value ?? each.get));
+}
+
+/** The platform's symbols name protocols such as iteration, and never a listener. */
+const isSymbolOfUser = (key: symbol): boolean => !/^(Symbol|nodejs)\./.test(key.description ?? "");
+
+/**
+ * Whether a value is a class, an instance, a built-in object with further methods, or an object with a getter or a symbol's function. A
+ * fake may reach a function's code through each.
+ */
 export function mayHideListeners(value: object): boolean {
   if (isFunction(value)) return isClass(value);
-  if (isCollection(value)) return false;
-  if (isHolder(value))
-    return Object.keys(value).some((key) => Reflect.getOwnPropertyDescriptor(value, key)!.get);
-  return !isBuiltIn(value) || value instanceof EventTarget || value instanceof AbortController;
+  if (isHolder(value) && !isCollection(value))
+    return (
+      Object.keys(value).some((key) => memberOf(value, key).get) ||
+      Object.getOwnPropertySymbols(value).some(
+        (key) => isSymbolOfUser(key) && isFunction(memberOf(value, key).value),
+      )
+    );
+  if (!isBuiltIn(value) || value instanceof EventTarget || value instanceof AbortController) return true;
+  return addedMethodsOf(value).length > 0;
 }
 
 interface Member extends PropertyDescriptor {
   readonly holder: object;
   readonly key: string | symbol;
 }
+
+const memberOf = (holder: object, key: Member["key"]): Member => ({
+  ...Reflect.getOwnPropertyDescriptor(holder, key),
+  holder,
+  key,
+});
 
 /** The versions of inherited methods that bokisim has added to objects. They must not make an emitter look like a client. */
 export const shadows: WeakSet<object> = new WeakSet();
@@ -182,6 +230,10 @@ export function storedIn(value: object | null, key: PropertyKey): unknown {
 
 export const methodsOf = (value: object): Member[] =>
   membersOf(value).filter((each) => isFunction(each.value ?? each.get));
+
+/** Whether a value is an instance without methods, such as typed options. */
+export const isRecord = (value: object): boolean =>
+  tagOf(value) === "Object" && !isHolder(value) && !holdsListeners(value) && methodsOf(value).length === 0;
 
 export const isDisposer = (key: PropertyKey): boolean =>
   typeof key === "symbol" && /\.(asyncDispose|dispose)$/.test(key.description ?? "");

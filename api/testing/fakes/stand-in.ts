@@ -9,7 +9,6 @@ import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { CLASS_KEYS, exposeBetweenRuns, mayBorrow } from "./borrowed-methods.ts";
-import { viewOf } from "./collection-view.ts";
 import { asConnection, beginsTransaction } from "./connections.ts";
 import { unwrapped } from "./escapes/escaped-objects.ts";
 import { type Giver, withObjectRelays, withRelays, withRemedy } from "./events/listeners.ts";
@@ -70,6 +69,7 @@ import {
 import { type Snapshot, snapshotOf } from "./snapshot.ts";
 import { asStored, storeMember } from "./stored-values.ts";
 import { beforeListing, beforeReading, beforeWriting, callingSynchronously } from "./synchronous-uses.ts";
+import { viewOf } from "./views.ts";
 
 /** `console.log` bypasses a proxy's traps, and would show its empty target. */
 const INSPECTABLE = {
@@ -497,9 +497,9 @@ function continuesOperation(
   const operation = services.runningCall.getStore() as Operation | undefined;
   if (operation?.isOpen !== true || operation.callee.service !== service) return false;
   if (sharesAsyncContext === true && name.includes("()")) return true;
+  if (![current, ...holders].some((each) => services.handedBack.has(each))) return false;
   // A function's own code could also make this call, if the fake has got a listener or an object of that function.
-  const mayRunFunction = services.strays.mayHaveListeners(service) || services.remedies.objects.mayBeInFakes;
-  return !mayRunFunction && [current, ...holders].some((each) => services.handedBack.has(each));
+  return !services.strays.mayHaveListeners(service) && !services.remedies.objects.mayBeInFakes;
 }
 
 function callOutsideFunctions(part: Part, given: readonly unknown[], call: () => unknown): unknown {

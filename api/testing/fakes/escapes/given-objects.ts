@@ -7,6 +7,7 @@ import type { Destination } from "../identity/callbacks.ts";
 import { internalsOf } from "../identity/internals.ts";
 import { sourceOf } from "../identity/method-source.ts";
 import {
+  addedMethodsOf,
   isAsync,
   isBuiltIn,
   isClass,
@@ -77,13 +78,13 @@ export class GivenObjects {
         this.watchMembers(holder, to, reason);
       }
     } else if (this.routes.objects.isOwn(given)) {
-      if (!isBuiltIn(given)) this.watchMembers(given, to, reason);
+      this.watchMembers(given, to, reason);
       this.watchEmitter(given, reason);
     }
   }
 
   private watchMembers(given: object, to: Destination, reason: string): void {
-    for (const { holder, key, value, get } of membersOf(given)) {
+    for (const { holder, key, value, get } of isBuiltIn(given) ? addedMethodsOf(given) : membersOf(given)) {
       const method: unknown = value ?? get;
       if (!isFunction(method) || isProxy(method) || isClass(method)) continue;
       if (this.host.isCallback(method) || isOfNode(holder) || holder === Function.prototype) continue;

@@ -248,7 +248,9 @@ export class Escapes {
     // An operation does not copy a frozen object, so `copies` lacks it.
     for (const each of given) if (Object.isFrozen(each) && !others.has(each)) objects.noteOwn(each);
     for (const input of new Set([...inputs, ...given])) this.givenObjects.watch(input, to, reason);
-    for (const each of given.filter((each) => objects.isOwn(each) && !isHolder(each) && !isFunction(each))) {
+    // The listeners in a copied holder are the operation's callbacks, but no copy is made of a subclass that has functions in fields.
+    const instances = given.filter((each) => objects.isOwn(each) && !isHolder(each) && !isFunction(each));
+    for (const each of [...instances, ...shared.filter(isCollection)]) {
       const form = this.storedCallbacks.passed(each, to);
       if (inputs.includes(each)) inputs[inputs.indexOf(each)] = form;
     }

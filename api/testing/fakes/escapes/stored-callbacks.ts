@@ -4,24 +4,28 @@
  */
 
 import { types } from "node:util";
+import { hasHiddenState } from "../../../../models/system/isolation/detached-copy.ts";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
 import type { Callbacks, Destination } from "../identity/callbacks.ts";
 import { immutableCopiesOf } from "../identity/immutable-copies.ts";
 import { sourceOf } from "../identity/method-source.ts";
 import type { StoredWrappers } from "../identity/stored-wrappers.ts";
 import {
-  childrenOf,
+  addedMethodsOf,
+  fieldsOf,
   isBuiltIn,
   isClass,
   isCollection,
   isFunction,
   isHolder,
   isObject,
+  isReadOnly,
   type Method,
   OPTIONS_DEPTH,
   storedIn,
   tagOf,
 } from "../shapes.ts";
+import { objectView } from "../views.ts";
 import { mayUseObjects } from "./callback-source.ts";
 
 export interface Host {
@@ -33,7 +37,7 @@ export interface Host {
 /** See `Escapes`. */
 interface Routes {
   invokeStored(name: string, callback: Method, self: unknown, given: unknown[]): unknown;
-  track(holder: object, to: Destination, forms: ReadonlyMap<unknown, object>): void;
+  track(holder: object, to: Destination, forms: Forms): void;
 }
 
 /** The methods that look a listener up. The fake probably has that listener, even if it lacked others with the same source text. */
@@ -45,16 +49,38 @@ const ANY_LISTENER: Method = () => {};
 
 /** Lists the members that may be or hold listeners. An emitter keeps its own in a field that starts with an underscore. */
 function candidatesIn(value: object): unknown[] {
-  if (isHolder(value)) return childrenOf(value);
+  if (Array.isArray(value)) return Object.values(value);
+  if (isHolder(value))
+    return isCollection(value) ? [...value.values(), ...Object.values(value)] : fieldsOf(value);
   const fields = Object.keys(value).flatMap((key) => (key.startsWith("_") ? [] : [storedIn(value, key)]));
   return fields.filter((each) => isObject(each) && !isProxy(each) && (isFunction(each) || isHolder(each)));
+}
+
+/** Whether a value is a built-in object that can hold no listener. */
+const isOpaque = (value: object): boolean =>
+  isBuiltIn(value) && !isCollection(value) && !addedMethodsOf(value).some(({ holder }) => holder === value);
+
+type Forms = ReadonlyMap<unknown, object>;
+
+/** Whether an object has one of these listeners in a field that cannot change. Its methods must work on a view. */
+const hasReadOnly = (holder: object, forms: Forms): boolean =>
+  !isCollection(holder) &&
+  !hasHiddenState(holder) &&
+  Reflect.ownKeys(holder).some((key) => isReadOnly(holder, key) && forms.has(storedIn(holder, key)));
+
+/** Returns a copy or a view that shows the wrappers of an object's listeners. */
+function substituteFor(holder: object, forms: Forms): object | undefined {
+  if (Object.isFrozen(holder)) return immutableCopiesOf([holder], forms).get(holder);
+  return objectView(holder, {
+    get: (_, key) => forms.get(storedIn(holder, key)) ?? Reflect.get(holder, key),
+  });
 }
 
 export class StoredCallbacks {
   hasWrapped = false;
   /** For an object's name and a callback's source text, whether that object must get the original. Scans are slow. */
   private readonly shared = new Map<string, boolean>();
-  /** For each frozen object with callbacks, the copy that fakes get. */
+  /** For each object with read-only callbacks, the copy or the view that fakes get. */
   private readonly copies = new WeakMap<object, object>();
   private readonly host: Host;
   private readonly routes: Routes;
@@ -64,7 +90,7 @@ export class StoredCallbacks {
     this.routes = routes;
   }
 
-  /** Returns the value to give to the fake. An object keeps its identity, unless it is frozen. */
+  /** Returns the value to give to the fake. An object keeps its identity, unless its listeners are read-only. */
   passed(
     value: unknown,
     to: Destination,
@@ -74,7 +100,7 @@ export class StoredCallbacks {
     if (!isObject(value) || isProxy(value)) return value;
     if (isFunction(value)) return this.mayWrap(value, to) ? this.wrapperOf(value, to) : value;
     if (this.copies.has(value)) return this.copies.get(value);
-    if (depth === 0 || seen.has(value) || (isBuiltIn(value) && !isCollection(value))) return value;
+    if (depth === 0 || seen.has(value) || isOpaque(value)) return value;
     seen.add(value);
     // A module's exports cannot change, and a test runner may provide them through getters.
     const holder = tagOf(value) === "Module" ? Object.freeze({ ...value }) : value;
@@ -84,11 +110,13 @@ export class StoredCallbacks {
       if (!Object.is(form, member)) forms.set(member, form as object);
     }
     if (forms.size === 0 && !isHolder(holder)) return value;
-    if (!Object.isFrozen(holder) || types.isMap(holder))
+    const isFrozen = Object.isFrozen(holder) && !types.isMap(holder);
+    if (!isFrozen)
       this.routes.track(holder, { ...to, roots: [holder, ...to.roots], added: to.added ?? {} }, forms);
+    const needsSubstitute = forms.size > 0 && (isFrozen || hasReadOnly(holder, forms));
     // The body could not remove a copy from a fake that all runs share.
-    else if (forms.size > 0 && !this.host.stored.locator.sharing.reachOfBody().visited.has(value))
-      this.copies.set(value, immutableCopiesOf([holder], forms).get(holder) ?? value);
+    if (needsSubstitute && !this.host.stored.locator.sharing.reachOfBody().visited.has(value))
+      this.copies.set(value, substituteFor(holder, forms) ?? value);
     return this.copies.get(value) ?? value;
   }
 

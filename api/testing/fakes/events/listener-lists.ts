@@ -2,7 +2,15 @@
 
 import { runningScope } from "../../../../models/async/scope.ts";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
-import { childrenOf, isCollection, isFunction, isHolder, isObject, OPTIONS_DEPTH } from "../shapes.ts";
+import {
+  childrenOf,
+  isCollection,
+  isFunction,
+  isHolder,
+  isObject,
+  isReadOnly,
+  OPTIONS_DEPTH,
+} from "../shapes.ts";
 import type { ObjectRemedy } from "./object-remedies.ts";
 import { listRemedy, type Remedies } from "./remedies.ts";
 
@@ -48,7 +56,7 @@ function relayingView(
     get(_, key) {
       const member: unknown = Reflect.get(list, key);
       const isMethod = isCollection(list) && !Object.hasOwn(list, key) && key !== "constructor";
-      if (!isMethod || !isFunction(member)) return shown(member);
+      if (!isMethod || !isFunction(member)) return isReadOnly(list, key) ? member : shown(member);
       return (...given: unknown[]) => {
         const result = member.apply(list, WITH_LISTENER.test(String(key)) ? given.map(withRelays) : given);
         return key === "get" || result === list ? shown(result) : result;

@@ -47,7 +47,9 @@ export function withRelays(given: unknown, giver: Giver, depth: number = OPTIONS
   if (isFunction(given) && !isClass(given)) return subscriber(given)?.relayOf(given, receive) ?? given;
   const isList = isHolder(given) && !isOptions(given) && listenersIn(given, depth).length > 0;
   if (isList && services.remedies.uses(listRemedy(`an argument of ${service}`)))
-    return changedCopy(given, (member) => withRelays(member, giver, depth - 1));
+    return (
+      relayedObject(given, giver) ?? changedCopy(given, (member) => withRelays(member, giver, depth - 1))
+    );
   if (!isOptions(given)) {
     const observer = !isFunction(given) && isObserver(given) && subscriber(...observerMethodsOf(given));
     return observer ? observer.observerOf(given, receive) : withObjectRelays(given, giver, depth);
@@ -73,7 +75,8 @@ export function withObjectRelays(
 /** Returns the proxy for an object, if the run has the remedy for its class. */
 function relayedObject(value: object, giver: Giver): unknown {
   const { objects } = giver.services.remedies;
-  const remedy = mayHideListeners(value) && objects.remedyFor(`${classNameOf(value)} in ${giver.service}`);
+  const remedy =
+    mayHideListeners(value) && objects.remedyFor(`${classNameOf(value)} in ${giver.service}`, value);
   return remedy ? withRemedy(value, giver, remedy) : undefined;
 }
 

@@ -4,8 +4,21 @@
  */
 
 import type { Scope } from "../../../../models/async/scope.ts";
+import { handles } from "../../../../models/system/operations/show-value.ts";
 import type { Outcome } from "../../../../models/system/operations/trace.ts";
+import { isProxy } from "../../../../sim/structures/plain-data.ts";
 import type { TestDeployment } from "../../deployment.ts";
+import {
+  childrenOf,
+  fieldsOf,
+  isBuiltIn,
+  isCollection,
+  isFunction,
+  isObject,
+  isRecord,
+  mayHideListeners,
+  OPTIONS_DEPTH,
+} from "../shapes.ts";
 
 type Learnt = TestDeployment["learnt"];
 
@@ -28,10 +41,23 @@ export interface Delivery {
   hasSettled: boolean;
 }
 
+/** Whether a value may have a function's code. Typed options that hold only data and stand-ins have none. */
+function mayHoldCode(value: unknown, seen: Set<object>, depth: number = OPTIONS_DEPTH): boolean {
+  if (!isObject(value) || handles.has(value) || seen.has(value)) return false;
+  seen.add(value);
+  if (depth === 0 || isFunction(value) || isProxy(value)) return true;
+  if (mayHideListeners(value) && !isRecord(value)) return true;
+  const members = isCollection(value) ? childrenOf(value) : isBuiltIn(value) ? [] : fieldsOf(value);
+  return members.some((each) => mayHoldCode(each, seen, depth - 1));
+}
+
 export class ObjectRemedies {
   readonly deliveries: Delivery[] = [];
   /** Whether a function has given a fake an object with relays. */
   areInUse = false;
+  private hasReadLists = false;
+  /** The objects without relays that functions have given to fakes. */
+  private readonly given = new Set<object>();
   private readonly candidates = new Set<ObjectRemedy>();
   private readonly learnt: Learnt;
 
@@ -39,18 +65,21 @@ export class ObjectRemedies {
     this.learnt = learnt;
   }
 
-  /** Returns the remedy for a class or a list if the run has it, and otherwise proposes it. */
-  remedyFor(subject: string): ObjectRemedy | undefined {
+  /** Returns the remedy for a class or a list if the run has it, and otherwise proposes it. A class comes with the object that is given. */
+  remedyFor(subject: string, given?: object): ObjectRemedy | undefined {
     const remedy: ObjectRemedy = `${subject} has relays for its methods`;
     if (this.learnt.has(remedy)) return remedy;
+    if (given === undefined) this.hasReadLists = true;
+    else this.given.add(given);
     this.candidates.delete(remedy);
     this.candidates.add(remedy);
     return undefined;
   }
 
-  /** Whether a function has given a fake an object with methods, or has read a list to which it may have added one. */
+  /** Whether a function has given a fake an object with code, or has read a list to which it may have added one. */
   get mayBeInFakes(): boolean {
-    return this.areInUse || this.candidates.size > 0;
+    const seen = new Set<object>();
+    return this.areInUse || this.hasReadLists || [...this.given].some((each) => mayHoldCode(each, seen));
   }
 
   get untried(): ObjectRemedy[] {

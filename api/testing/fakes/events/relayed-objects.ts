@@ -1,16 +1,21 @@
 /** The proxies that a fake gets for a function's objects and classes, if the function awaits a call of their methods. */
 
+import { hasHiddenState } from "../../../../models/system/isolation/detached-copy.ts";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
 import {
+  type Collection,
   isCollection,
   isFunction,
   isHolder,
   isObject,
+  isReadOnly,
   type Method,
   mayHideListeners,
   OPTIONS_DEPTH,
   storedIn,
+  tagOf,
 } from "../shapes.ts";
+import { objectView, viewOf } from "../views.ts";
 
 export function classNameOf(value: object): string {
   const type = isFunction(value) ? value : storedIn(value, "constructor");
@@ -40,11 +45,20 @@ export function changedCopy(holder: object, change: (member: unknown) => unknown
   const changed = entries.map(([key, member]) => [key, change(member)] as const);
   const others = changed.filter(([, member], i) => !Object.is(member, entries[i]![1]));
   if (others.length === 0) return holder;
-  if (Array.isArray(holder)) return Object.assign([...holder], Object.fromEntries(others));
   if (!isCollection(holder))
     return Object.setPrototypeOf({ ...holder, ...Object.fromEntries(others) }, Object.getPrototypeOf(holder));
-  return holder instanceof Map ? new Map(changed) : new Set(changed.map(([, member]) => member));
+  const copy = Array.isArray(holder)
+    ? Object.assign([], holder, Object.fromEntries(others))
+    : Object.assign(
+        holder instanceof Map ? new Map(changed) : new Set(changed.map(([, each]) => each)),
+        holder,
+      );
+  // A subclass's methods could not read their private fields in a copy.
+  return hasHiddenState(holder) ? copy : Object.setPrototypeOf(copy, Object.getPrototypeOf(holder));
 }
+
+const isStandardMethod = (collection: Collection, key: PropertyKey): boolean =>
+  key in (Array.isArray(collection) ? Array : tagOf(collection) === "Map" ? Map : Set).prototype;
 
 export interface Relays {
   /** Calls a function's method for a fake. */
@@ -77,18 +91,25 @@ export class RelayedObjects {
     return this.originals.get(value as object) ?? value;
   }
 
+  /** Returns a method such as `get` or `forEach`, which must give the fake relayed elements. */
+  private methodOf(collection: Collection, key: PropertyKey): unknown {
+    // An array's methods read its elements through the proxy.
+    if (Array.isArray(collection)) return Reflect.get(collection, key);
+    const [shown, stored] = [(each: unknown) => this.relayed(each), (each: unknown) => this.originalOf(each)];
+    // A subclass's `get` may create a missing entry, so it must run on the original.
+    if (key === "get") return (at: unknown) => shown((collection as Map<unknown, unknown>).get(stored(at)));
+    return Reflect.get(viewOf(collection, shown, { shown, stored }), key);
+  }
+
   private proxyOf(object: object): object {
     if (this.proxies.has(object)) return this.proxies.get(object)!;
-    // A proxy must show the members of a frozen target unchanged.
-    const isCopied = !isFunction(object) && Object.isFrozen(object);
-    const target = isCopied ? Object.setPrototypeOf({ ...object }, Object.getPrototypeOf(object)) : object;
-    const proxy: object = new Proxy(target, {
-      get: (_, key) => {
+    const traps: ProxyHandler<object> = {
+      get: (target, key) => {
         const member: unknown = Reflect.get(object, key);
-        const own = Reflect.getOwnPropertyDescriptor(target, key);
-        const isFixed = own?.configurable === false && own.writable === false;
+        if (isFunction(member) && isCollection(object) && isStandardMethod(object, key))
+          return this.methodOf(object, key);
         const isOfPlatform = key in Object.prototype || (isFunction(object) && key in Function.prototype);
-        const isKept = isFixed || key === "constructor" || key === "prototype";
+        const isKept = isReadOnly(target, key) || key === "constructor" || key === "prototype";
         return isKept || (isOfPlatform && member === Reflect.get(Object, key))
           ? member
           : this.relayed(member);
@@ -100,15 +121,20 @@ export class RelayedObjects {
       // A private field can be read only on the original.
       apply: (method, self, given) =>
         this.relays.invoke(
-          method,
+          method as Method,
           this.originalOf(self),
           given.map((each) => this.originalOf(each)),
         ),
       construct: (type, given, subclass) =>
         this.proxyOf(
-          Reflect.construct(type, given.map(this.relays.receive), subclass === proxy ? type : subclass),
+          Reflect.construct(
+            type as Method,
+            given.map(this.relays.receive),
+            subclass === proxy ? (type as Method) : subclass,
+          ),
         ),
-    });
+    };
+    const proxy: object = isFunction(object) ? new Proxy(object, traps) : objectView(object, traps);
     this.proxies.set(object, proxy);
     this.originals.set(proxy, object);
     return proxy;

@@ -17,6 +17,7 @@ import { sourceOf } from "../identity/method-source.ts";
 import { disconnection, type Operation, outcomeOf } from "../operation.ts";
 import { ONE_WAY_NANOS, type Services } from "../services.ts";
 import { has, implementationOf, isAsync, type Method, OBSERVER_METHODS } from "../shapes.ts";
+import { objectView } from "../views.ts";
 import type { ObjectRemedy } from "./object-remedies.ts";
 import { RelayedObjects } from "./relayed-objects.ts";
 import type { WakingListener } from "./remedies.ts";
@@ -95,7 +96,7 @@ export class Subscriber {
         this.relayOf((Reflect.get(observer, key) as Method).bind(observer), receive),
       ]),
     );
-    const relay = new Proxy(observer, { get: (_, key) => methods.get(key) ?? Reflect.get(observer, key) });
+    const relay = objectView(observer, { get: (_, key) => methods.get(key) ?? Reflect.get(observer, key) });
     this.relays.set(observer, relay);
     return relay;
   }

@@ -5,8 +5,8 @@
 
 import type { Activation } from "../../../../models/async/activation.ts";
 import { hasHiddenState } from "../../../../models/system/isolation/detached-copy.ts";
-import { viewOf } from "../collection-view.ts";
 import { type Collection, isCollection, isFunction, isObject, type Method } from "../shapes.ts";
+import { objectView, viewOf } from "../views.ts";
 import { adoptingTrap, type Trap } from "./adoption.ts";
 import { callsParameter, type Handling, sourceOf } from "./method-source.ts";
 
@@ -276,8 +276,7 @@ export class Callbacks {
     if (isCollection(value)) return this.viewOf(value, (each) => this.withOriginals(each));
     // A method cannot reach private fields through a proxy.
     if (hasHiddenState(value)) return value;
-    // A proxy must show the fields of a frozen target unchanged.
-    return new Proxy(Object.isFrozen(value) ? { ...value } : value, {
+    return objectView(value, {
       get: (_, key) => this.withOriginals(Reflect.get(value, key)),
     });
   }

@@ -138,8 +138,8 @@ export const WAYS = {
 };
 
 const instance = (type) => (listener) => new (type(listener))();
-const receiver = (listener) =>
-  class Receiver {
+const receiver = (listener, base = class {}) =>
+  class Receiver extends base {
     accepts(topic) {
       return topic === "jobs";
     }
@@ -148,6 +148,27 @@ const receiver = (listener) =>
     }
   };
 const receive = (object, event) => object.receive(event);
+const withReadOnly = (object, value) => Object.defineProperty(object, "receive", { value, enumerable: true });
+const HANDLER = Symbol("handler");
+
+class Router extends Map {
+  receive(event) {
+    return this.get("jobs")(event);
+  }
+}
+
+class PrivateRouter extends Map {
+  #topic = "jobs";
+  receive(event) {
+    return this.get(this.#topic)(event);
+  }
+}
+
+class Hooks extends Array {
+  receive(event) {
+    for (const hook of this) hook(event);
+  }
+}
 
 /** Each makes a function's object or class for a listener, and has the code with which a fake passes an event to it. */
 export const OBJECTS = {
@@ -205,6 +226,33 @@ export const OBJECTS = {
     (listener) => new Map([["jobs", new (receiver(listener))()]]),
     (map, event) => map.get("jobs").receive(event),
   ],
+  ...Object.fromEntries(
+    [Map, Set, Array, Error, URLSearchParams].map((type) => [
+      `method of a subclass of ${type.name}`,
+      [instance((listener) => receiver(listener, type)), receive],
+    ]),
+  ),
+  "field of a map": [(listener) => Object.assign(new Map(), { receive: listener }), receive],
+  "field of a list": [(listener) => Object.assign([], { receive: listener }), receive],
+  "field of an error": [(listener) => Object.assign(new Error("late"), { receive: listener }), receive],
+  router: [(listener) => new Router().set("jobs", listener), receive],
+  "router with a private field": [(listener) => new PrivateRouter().set("jobs", listener), receive],
+  "chain of hooks": [(listener) => Hooks.of(listener), receive],
+  ...Object.fromEntries(
+    Object.entries({
+      get: (router) => router.get("jobs"),
+      loop: (router) => [...router][0][1],
+    }).map(([way, find]) => [
+      `${way} in a router in a field`,
+      [
+        (listener) => Object.assign(new (class {})(), { routes: new PrivateRouter().set("jobs", listener) }),
+        ({ routes }, event) => find(routes)(event),
+      ],
+    ]),
+  ),
+  "read-only option": [(listener) => withReadOnly({}, listener), receive],
+  "read-only field": [(listener) => withReadOnly(new (class {})(), listener), receive],
+  symbol: [(listener) => ({ [HANDLER]: listener }), (object, event) => object[HANDLER](event)],
   class: [receiver, (type, event) => new type().receive(event)],
   "class in options": [
     (listener) => ({ all: [receiver(listener)] }),

@@ -11,11 +11,29 @@ afterEach(() => void vi.restoreAllMocks());
 
 const keyOf = (object) => fc.constantFrom(...Object.keys(object));
 
+const SESSION = Symbol("session");
+
+class FindOptions {
+  constructor(session) {
+    this.session = session;
+  }
+}
+
 /** Each puts a session into a value, and takes it out again. */
 const CONTAINERS = {
   none: [(session) => session, (session) => session],
   options: [(session) => ({ session, limit: 1 }), ({ session }) => session],
   frozen: [(session) => Object.freeze({ session }), ({ session }) => session],
+  "read-only": [
+    (value) => Object.defineProperty({ limit: 1 }, "session", { value, enumerable: true }),
+    (options) => Object.assign(options, { limit: 2 }).limit === 2 && { ...options }.session,
+  ],
+  hidden: [(value) => Object.defineProperty({}, "session", { value }), ({ session }) => session],
+  symbol: [(session) => ({ [SESSION]: session }), (options) => options[SESSION]],
+  "typed options": [
+    (session) => new FindOptions(session),
+    (each) => each instanceof FindOptions && each.session,
+  ],
   list: [(session) => [session], ([session]) => session],
   set: [(session) => new Set([session]), (set) => [...set].find((each) => set.has(each))],
   "values of a map": [(session) => new Map([["main", session]]), (map) => map.get("main")],
@@ -242,6 +260,7 @@ test("a search finds a bug although the body tolerates the error that a stand-in
 test.each([
   ["a listener", (bus, run) => bus.add({ run })],
   ["a method of an instance", (bus, run) => bus.add(Object.create({ run }))],
+  ["a listener in typed options", (bus, run) => bus.add(new FindOptions({ run }))],
   ["a listener in the fake's list", (bus, run) => bus.jobs.push({ run })],
 ])("%s keeps its warning for a connection that the fake also holds", async (_, add) => {
   const bus = external("bus", () => ({
@@ -251,7 +270,8 @@ test.each([
     },
     connect: async () => ({ async charge() {} }),
     async work() {
-      await this.jobs[0].run();
+      const [job] = this.jobs;
+      await (job.session ?? job).run();
     },
   }));
   async function f() {

@@ -1,7 +1,7 @@
-/** Shows a fake's collection with other elements, such as stand-ins. A change of the view acts on the collection. */
+/** Shows a collection or an object with other members, such as stand-ins. A change of the view acts on the original. */
 
 import { isProxy } from "../../../sim/structures/plain-data.ts";
-import { type Collection, isFunction, isObject, type Method, tagOf } from "./shapes.ts";
+import { type Collection, isFunction, isObject, isReadOnly, type Method, tagOf } from "./shapes.ts";
 
 /** Returns the form in which the view shows an element. */
 type Show = (each: unknown, key: unknown) => unknown;
@@ -10,6 +10,28 @@ type Show = (each: unknown, key: unknown) => unknown;
 interface Keys {
   stored(shown: unknown): unknown;
   shown(stored: unknown): unknown;
+}
+
+/** A proxy must show each read-only member of its target unchanged. So an object with such a member gets a copy as the target. */
+export function objectView(object: object, traps: ProxyHandler<object>): object {
+  const hasReadOnly =
+    !Array.isArray(object) && Reflect.ownKeys(object).some((key) => isReadOnly(object, key));
+  if (!hasReadOnly && !Object.isFrozen(object)) return new Proxy(object, traps);
+  const copy = Array.isArray(object) ? [...object] : { ...object };
+  Object.setPrototypeOf(copy, Object.getPrototypeOf(object));
+  if (Object.isFrozen(object)) return new Proxy(copy, traps);
+  return new Proxy(copy, {
+    has: (_, key) => key in object,
+    set: (_, key, value) => Reflect.set(object, key, value),
+    ownKeys: () => Reflect.ownKeys(object),
+    defineProperty: (_, key, member) => Reflect.defineProperty(object, key, member),
+    deleteProperty: (_, key) => Reflect.deleteProperty(object, key),
+    getOwnPropertyDescriptor(_, key) {
+      const member = Reflect.getOwnPropertyDescriptor(object, key);
+      return member && { ...member, configurable: true };
+    },
+    ...traps,
+  });
 }
 
 export const viewOf = (
@@ -24,8 +46,7 @@ const elementsOf = new WeakMap<unknown[], WeakMap<object, unknown>>();
 function arrayView(array: unknown[], show: Show): object {
   const elements = elementsOf.get(array) ?? new WeakMap<object, unknown>();
   elementsOf.set(array, elements);
-  // A proxy must show the elements of a frozen target unchanged.
-  return new Proxy(Object.isFrozen(array) ? [...array] : array, {
+  return objectView(array, {
     set: (target, key, value) => Reflect.set(target, key, elements.get(value) ?? value),
     get(_, key, view) {
       const member: unknown = Reflect.get(array, key);
