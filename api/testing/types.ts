@@ -95,8 +95,8 @@ export interface ExternalOptions {
   readonly singleConnection?: boolean | undefined;
   /**
    * Whether the fake's asynchronous methods see their caller's `AsyncLocalStorage` values. Set it to true for a client that reads the
-   * current tenant or transaction there, and to false for a server. By default, reading such a value causes a warning. A method that
-   * waits for an async callback always sees the values.
+   * current tenant or transaction there, or sets it with `enterWith`. Set it to false for a server. By default, missing such a value
+   * causes a warning. A method that waits for an async callback always sees its caller's values.
    */
   readonly sharesAsyncContext?: boolean | undefined;
 }

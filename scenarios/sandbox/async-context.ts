@@ -13,9 +13,10 @@ const storages = new Set<AsyncLocalStorage<unknown>>();
 
 /** An `AsyncLocalStorage` that bokisim uses for one run. */
 export class OwnStorage<Value> extends AsyncLocalStorage<Value> {
-  constructor() {
+  /** With `followsUser`, the storage counts as one of the user's in `withUserContext`. */
+  constructor({ followsUser = false }: { readonly followsUser?: boolean } = {}) {
     super();
-    storages.add(this);
+    if (!followsUser) storages.add(this);
   }
 
   override disable(): void {

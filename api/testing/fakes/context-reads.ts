@@ -1,7 +1,7 @@
 /**
  * Notices when an operation's method reads an `AsyncLocalStorage` in which its caller has another value. A real client would see that
  * value, as an ORM sees the current tenant, but a real server would not. Only the option `sharesAsyncContext` can tell them apart.
- * It also notices when a caller reads a storage in which a method has entered another value.
+ * That option also decides whether a caller gets a value that a method has entered, or a warning.
  */
 
 import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
@@ -21,7 +21,7 @@ interface Reader {
 
 interface Call {
   readonly reader: Reader;
-  readonly isInCallback: boolean;
+  readonly lacksFakesContext: boolean;
   /** Has the values with which the function made the call. */
   readonly caller: AsyncResource;
   /** Has the values with which the method began. Any other value is one that the fake has set. */
@@ -31,7 +31,7 @@ interface Call {
 /** The parts of an `Operation` that decide which values its method sees. */
 interface Caller {
   readonly hasCallersContext: boolean;
-  readonly isInCallback: boolean;
+  readonly lacksFakesContext: boolean;
 }
 
 interface EnteringCall {
@@ -55,7 +55,12 @@ function hiddenValue({ name, service, sharesAsyncContext }: Reader): Warning {
 
 const lostValue = ({ name, service }: Reader): Warning => ({
   service,
-  text: `${name}(...) sets an AsyncLocalStorage with enterWith, but its caller does not see that value, so the result of the test can be wrong. Set the value in the function or in a synchronous method. If the fake is a server, give external("${service}", ...) the option { sharesAsyncContext: false }.`,
+  text: `${name}(...) sets an AsyncLocalStorage with enterWith, but its caller does not see that value, so the result of the test can be wrong. Give external("${service}", ...) the option { sharesAsyncContext: true } if the real client sets its caller's value. If the fake is a server, set that option to false.`,
+});
+
+const lateValue = ({ name, service }: Reader): Warning => ({
+  service,
+  text: `${name}(...) sets an AsyncLocalStorage with enterWith, but code has read that storage before the method ran, so the result of the test can be wrong. Await the call first, or set the value in a synchronous method.`,
 });
 
 export class ContextReads {
@@ -87,9 +92,13 @@ export class ContextReads {
     if (!operation.hasCallersContext) {
       // Before Node.js 24, `enterWith` changes the snapshot in which it runs, so this copies the caller's values.
       const [caller, start] = [inCaller(() => new AsyncResource("Caller")), new AsyncResource("MethodStart")];
-      this.calls.set(operation, { reader, isInCallback: operation.isInCallback, caller, start });
+      this.calls.set(operation, { reader, lacksFakesContext: operation.lacksFakesContext, caller, start });
     }
-    return this.entered.inMethod(step, method, () => ({ reader, end: new AsyncResource("MethodReturn") }));
+    try {
+      return this.entered.inMethod(step, method, () => ({ reader, end: new AsyncResource("MethodReturn") }));
+    } finally {
+      if (this.entered.wasReadEarly(step)) this.warn(lateValue(reader));
+    }
   }
 
   end(): void {
@@ -102,11 +111,13 @@ export class ContextReads {
     this.entered.watch(this.replacements);
     const apply = (getStore: Method, storage: object): unknown => {
       const read = (): unknown => getStore.call(storage);
-      const warning = isStorageOfUser(storage) ? this.warningFor(storage, read) : undefined;
+      if (!isStorageOfUser(storage)) return read();
+      const entering = this.entered.enteringCallOf(storage);
+      if (entering?.reader.sharesAsyncContext) return entering.end.runInAsyncScope(read);
+      const warning = this.warningFor(read, entering);
       if (warning === undefined || this.warnings.has(warning.service)) return read();
       // `AsyncLocalStorage.run` reads the value that it is about to replace, which is not a use of that value.
-      if (!runningFrames(1, apply).some((frame) => fileOf(frame).startsWith("node:")))
-        this.warnings.set(warning.service, warning.text);
+      if (!runningFrames(1, apply).some((frame) => fileOf(frame).startsWith("node:"))) this.warn(warning);
       return read();
     };
     // Node.js has no list of its storages, so only the class can show a read. A scan for stored callbacks does not enter a proxy's traps.
@@ -114,17 +125,20 @@ export class ContextReads {
     this.replacements.replace(prototype, "getStore", "value", new Proxy(prototype.getStore, { apply }));
   }
 
-  private warningFor(storage: object, read: () => unknown): Warning | undefined {
+  private warn({ service, text }: Warning): void {
+    if (!this.warnings.has(service)) this.warnings.set(service, text);
+  }
+
+  private warningFor(read: () => unknown, entering: EnteringCall | undefined): Warning | undefined {
     const [value, call] = [read(), this.calls.get(this.runningCall.getStore()!)];
     // The fake has set this value itself.
     if (call !== undefined && !Object.is(call.start.runInAsyncScope(read), value)) return undefined;
-    const entering = this.entered.enteringCallOf(storage);
     if (entering !== undefined)
       return Object.is(entering.end.runInAsyncScope(read), value) ? undefined : lostValue(entering.reader);
     if (call === undefined) return undefined;
     const ofCaller = call.caller.runInAsyncScope(read);
-    // A callback's operations get the values of the fake's transaction, which that callback may lack.
-    const isIntended = Object.is(ofCaller, value) || (call.isInCallback && ofCaller === undefined);
+    // A callback's operations get the values of the fake's transaction, even if that callback lacks them.
+    const isIntended = Object.is(ofCaller, value) || (call.lacksFakesContext && ofCaller === undefined);
     return isIntended ? undefined : hiddenValue(call.reader);
   }
 }

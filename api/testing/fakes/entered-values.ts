@@ -16,8 +16,15 @@ export interface Step<Call> {
   storages: readonly object[];
   /** For the end of a `run`, the step before its start, whose value the storage has again. */
   readonly restores?: Step<Call> | undefined;
+  /** The length of `reads` when the step was made. */
+  readonly readsBefore: number;
   /** Describes an operation whose method has entered a value. */
   call?: Call;
+}
+
+interface Read<Call> {
+  readonly storage: object;
+  readonly step: Step<Call> | undefined;
 }
 
 function lastToChange<Call>(storage: object, latest: Step<Call> | undefined): Step<Call> | undefined {
@@ -29,9 +36,11 @@ function lastToChange<Call>(storage: object, latest: Step<Call> | undefined): St
 
 export class EnteredValues<Call> {
   /** Each step is set with `enterWith`, so Node.js itself decides which code it reaches. */
-  private readonly latest = new OwnStorage<Step<Call>>();
+  private readonly latest = new OwnStorage<Step<Call>>({ followsUser: true });
   /** The storages in which a method has entered a value. A read of any other storage needs no search of the steps. */
   private readonly enteredByMethods = new Set<object>();
+
+  private readonly reads: Read<Call>[] = [];
 
   /** Node.js has no list of its storages, so only the class can show their changes. */
   watch(replacements: Replacements): void {
@@ -62,7 +71,7 @@ export class EnteredValues<Call> {
 
   /** Runs an operation's method until its first `await`. If it has entered a value, `describe` runs in the context that has that value. */
   inMethod<Value>(operation: Step<Call>, method: () => Value, describe: () => Call): Value {
-    const start = { previous: operation.previous, storages: [] };
+    const start = { ...operation, storages: [] };
     return this.latest.run(start, () => {
       try {
         return method();
@@ -74,11 +83,17 @@ export class EnteredValues<Call> {
     });
   }
 
-  /** Returns undefined if the running code would have a value that no method has entered. */
+  /** Whether code has read a storage before an operation's method has entered the value that this code would have in plain Node.js. */
+  wasReadEarly(operation: Step<Call>): boolean {
+    const reads = operation.call === undefined ? [] : this.reads.slice(operation.readsBefore);
+    return reads.some(({ storage, step }) => lastToChange(storage, step) === operation);
+  }
+
+  /** Notes a read. Returns undefined if the running code would have a value that no method has entered. */
   enteringCallOf(storage: object): Call | undefined {
-    return this.enteredByMethods.has(storage)
-      ? lastToChange(storage, this.latest.getStore())?.call
-      : undefined;
+    const [step, last] = [this.latest.getStore(), this.reads.at(-1)];
+    if (last?.storage !== storage || last.step !== step) this.reads.push({ storage, step });
+    return this.enteredByMethods.has(storage) ? lastToChange(storage, step)?.call : undefined;
   }
 
   end(): void {
@@ -91,7 +106,7 @@ export class EnteredValues<Call> {
   }
 
   private addStep(storages: readonly object[], restores?: Step<Call>): Step<Call> {
-    const step = { previous: this.latest.getStore(), storages, restores };
+    const step = { previous: this.latest.getStore(), storages, restores, readsBefore: this.reads.length };
     this.latest.enterWith(step);
     return step;
   }

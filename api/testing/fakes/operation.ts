@@ -136,8 +136,8 @@ export class Operation implements Passer {
   private hasAsyncCallback = false;
   /** Whether the method runs in an async context that includes its caller's values. */
   hasCallersContext = false;
-  /** Whether the callback of another operation has made this call. */
-  isInCallback = false;
+  /** Whether the caller is a callback that lacks the `AsyncLocalStorage` values with which the fake has invoked it. */
+  lacksFakesContext = false;
   private hasRunCallback = false;
   private reply = (): void => {};
   private wakeCaller = (): void => {};
@@ -164,7 +164,6 @@ export class Operation implements Passer {
     if (!activation.scope.admits(callee.name)) return new Promise(() => {});
     services.contextReads.noteStart(this, callee);
     const [inContext, inCaller] = [services.callbackContext.getStore(), AsyncLocalStorage.snapshot()];
-    this.isInCallback = inContext !== undefined;
     const { copy: inputs, ...sent } = this.sent(given, (callback) => this.passed(callback, given));
     const filled = new FilledArguments(callee, given, sent);
     this.filled = filled;
@@ -179,9 +178,10 @@ export class Operation implements Passer {
         services.runningCall.run(this, () => services.contextReads.call(this, callee, inCaller, callMethod)),
       );
     // Contexts cannot be merged, so a callback can have the values of both sides only if the method adds to those of its caller.
+    this.lacksFakesContext = inContext !== undefined && !extendedContexts.has(inContext);
     this.hasCallersContext =
       (callee.sharesAsyncContext === true || (this.hasAsyncCallback && !services.isBeforeV3)) &&
-      (inContext === undefined || extendedContexts.has(inContext));
+      !this.lacksFakesContext;
     const call = this.hasCallersContext
       ? (): unknown => withUserContext(inCaller, activation.scope, callInFake)
       : callInFake;
@@ -226,7 +226,7 @@ export class Operation implements Passer {
     };
     const { name, service, origin } = callee;
     const isOrdered = callee.isOrdered || isDeclared(callee.connection);
-    const target = { name, service, isOrdered, isIndirect: callee.isIndirect || this.isInCallback };
+    const target = { name, service, isOrdered, isIndirect: callee.isIndirect || inContext !== undefined };
     this.caller.endListeners.add(this.close);
     const steps = this.steps(target, origin?.given ?? given, begin, inCaller);
     return activation.scope.promise(name, this.site, (settle) => activation.drive(steps, settle));

@@ -88,6 +88,7 @@ const HELPERS = {
   inScope: (steps, name) => user.run(name, steps),
   // Node.js does not restore the value after an `exit` that had no value to remove.
   outOfScope: (steps, name) => user.run(name, () => user.exit(steps)),
+  transaction: (steps, name, client) => client.transaction(name, async () => await steps()),
   bound: (steps) => AsyncResource.bind(steps)(),
 };
 
@@ -101,7 +102,7 @@ const { logIns } = fc.letrec((tie) => ({
   ),
 }));
 
-test("a warning appears exactly if code misses a value that a method has entered", { timeout: 0 }, () =>
+test("code gets a value that a declared client has entered, and otherwise a warning", { timeout: 0 }, () =>
   fc.assert(
     fc.asyncProperty(logIns, fc.constantFrom(true, undefined), async (program, sharesAsyncContext) => {
       console.warn.mockClear();
@@ -110,11 +111,17 @@ test("a warning appears exactly if code misses a value that a method has entered
         logOut: async () => user.enterWith(undefined),
         lateLogIn: async (name) => user.enterWith(await wait(1).then(() => name)),
         inScope: async (name) => user.run(name, () => {}),
+        async transaction(name, callback) {
+          user.enterWith(`${name} begins`);
+          await wait(1);
+          return await user.run(name, callback);
+        },
       });
       async function run(client, steps = [...program, "read"], seen = [], path = "") {
         for (const [i, step] of steps.entries()) {
           const name = `${path}.${i}`;
-          if (step.helper) await HELPERS[step.helper](() => run(client, step.steps, seen, name), name);
+          if (step.helper)
+            await HELPERS[step.helper](() => run(client, step.steps, seen, name), name, client);
           else if (step === "enter") user.enterWith(name);
           else if (step === "leave") user.enterWith(undefined);
           else if (step === "read") seen.push(read());
@@ -128,12 +135,47 @@ test("a warning appears exactly if code misses a value that a method has entered
       const seen = await runOnce({ f: () => run(client) }, (cluster) => cluster.call("f"));
       const warnings = console.warn.mock.calls.flat();
       expect(warnings).toHaveLength(isDeepStrictEqual(seen, expected) ? 0 : 1);
-      if (sharesAsyncContext)
-        for (const each of warnings) expect(each).toMatch(/^client\.log(In|Out).* sets an/);
+      if (sharesAsyncContext) expect(seen).toEqual(expected);
     }),
     { seed: 1, numRuns: Number(process.env.CONTEXT_RUNS ?? 400) },
   ),
 );
+
+test.each([
+  ["its caller", read, 1],
+  ["no code", () => {}, 0],
+  ["a scope with its own value", () => user.run("bob", read), 0],
+])("a client's value that %s reads before the call has ended", async (_, use, count) => {
+  const client = external("client", createClient, { sharesAsyncContext: true });
+  async function f() {
+    await Promise.all([read(), client.logIn("ann"), use()]);
+    return read();
+  }
+  expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toBe("ann");
+  const early = expect.stringMatching(/^client\.logIn.* before the method ran/);
+  expect(console.warn.mock.calls.flat()).toEqual(Array(count).fill(early));
+});
+
+test("a search finds a double charge for the tenant that a client has entered", async () => {
+  const create = () => ({
+    ...createClient(),
+    payers: [],
+    async charge() {
+      this.payers.push(read());
+    },
+  });
+  const client = external("client", create, { sharesAsyncContext: true });
+  async function f() {
+    await client.logIn("ann");
+    if (read() === "ann") await client.charge().catch(() => client.charge());
+  }
+  async function body(cluster) {
+    await cluster.call("f").catch(() => {});
+    expect(client.payers, "payers").not.toEqual(["ann", "ann"]);
+  }
+  await expect(checkEveryFault({ f }, body, { faults: ["timeout"] })).rejects.toThrow(/^payers/);
+  expect(console.warn).not.toHaveBeenCalled();
+});
 
 test("a server's method can enter a value without a warning", async () => {
   const server = external("server", createClient, { sharesAsyncContext: false });
