@@ -7,6 +7,7 @@
 import { createHook } from "node:async_hooks";
 import { runningActivation } from "../../../models/async/activation.ts";
 import { handles } from "../../../models/system/operations/show-value.ts";
+import { readableValuesOf } from "../../../models/system/user-code/readable-fields.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { Replacements } from "./replacements.ts";
 import {
@@ -100,7 +101,7 @@ export class Watcher {
     const isKept: Keeps = (method, key) =>
       this.isCallback(method) || !["", "bound", "get", key].includes(String(method.name).split(" ")[0]!);
     this.watchMethods(error, listener, isKept);
-    this.watch(Object.values(error), listener, isKept);
+    this.watch(readableValuesOf(error), listener, isKept);
   }
 
   private watchMethods(part: object, listener: Listener, isKept: Keeps): void {

@@ -8,6 +8,7 @@ import {
   flawOf,
   isProxy,
 } from "../../../sim/structures/plain-data.ts";
+import { readableValuesOf } from "../user-code/readable-fields.ts";
 
 /**
  * Returns a copy that behaves like the value. `onShared` receives each part that could not be copied. `replace` may return
@@ -37,7 +38,8 @@ function isConstant(value: unknown, kind: DataKind = dataKindOf(value), depth = 
   if (kind === "primitive" || typeof value === "symbol") return true;
   if (typeof value !== "object" || !Object.isFrozen(value) || depth > 8) return false;
   if (kind !== "array" && Object.prototype.toString.call(value) !== "[object Object]") return false;
-  const children = kind === "opaque" ? Object.values(value!) : childrenOf(value, kind);
+  const children =
+    kind === "opaque" || kind === "record" ? readableValuesOf(value!) : childrenOf(value, kind);
   return children.every((each) => isConstant(each, undefined, depth + 1));
 }
 
@@ -59,7 +61,7 @@ function blankLike(value: object, copier: Copier): object | undefined {
   const prototype = Object.getPrototypeOf(value) as object | null;
   // An arrow function in a field of an instance would stay bound to the original.
   const isInstance = prototype !== null && prototype !== Object.prototype;
-  if (isInstance && Object.values(value).some((each) => typeof each === "function")) return undefined;
+  if (isInstance && readableValuesOf(value).some((each) => typeof each === "function")) return undefined;
   let blank: object;
   if (Array.isArray(value)) blank = [];
   else if (value instanceof Map) blank = copier.copy(new Map(value)) as object;

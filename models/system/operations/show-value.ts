@@ -1,5 +1,6 @@
 /** Shows a user's value on one line, as source code would write it. */
 
+import { readableEntriesOf } from "../user-code/readable-fields.ts";
 import { oneLine, USER_CODE_ERROR } from "../user-code/user-code-error.ts";
 
 const DEPTH_MAX = 6;
@@ -30,7 +31,8 @@ function shown(value: unknown, place: Place): string {
     const data = place.showsHandles ? shown(handles.get(value)!(), place) : "{}";
     return data === "{}" ? "ok" : data;
   }
-  if (value instanceof Error) return oneLine(`${value.name}: ${value.message.replace(USER_CODE_ERROR, "")}`);
+  if (value instanceof Error)
+    return oneLine(`${value.name}: ${String(value.message).replace(USER_CODE_ERROR, "")}`);
   if (value instanceof Date) return `Date(${value.toJSON()})`;
   if (place.path.length > DEPTH_MAX) return "...";
   const inside = { ...place, path: [...place.path, value] };
@@ -38,7 +40,7 @@ function shown(value: unknown, place: Place): string {
   if (Array.isArray(value)) return `[${listed(value, part)}]`;
   if (value instanceof Map || value instanceof Set)
     return `${value.constructor.name}([${listed([...value], part)}])`;
-  const fields = Object.entries(value).filter(([, each]) => each !== undefined);
+  const fields = readableEntriesOf(value).filter(([, each]) => each !== undefined);
   // A handle, such as a transaction, has no data to show.
   if (typeof fields[0]?.[1] === "function") return "ok";
   if ("seqnum" in value && "record" in value) return showEntry(value, part);

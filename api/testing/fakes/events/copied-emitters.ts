@@ -4,6 +4,7 @@
  * equal to its original.
  */
 
+import { readableValuesOf } from "../../../../models/system/user-code/readable-fields.ts";
 import type { Destination } from "../identity/callbacks.ts";
 import { has, isFunction, isSlotOfSocket, type Method, partsIn, subscribingMethodsOf } from "../shapes.ts";
 import type { Watcher } from "../watcher.ts";
@@ -99,7 +100,7 @@ export class CopiedEmitters {
 
   /** A method that keeps its listeners in a closure shares them with the original, and needs no help. */
   private noticingLoss(copy: object, key: string, subscribe: () => unknown): unknown {
-    const count = (): number => partsIn(Object.values(copy)).length;
+    const count = (): number => partsIn(readableValuesOf(copy)).length;
     const [before, result] = [count(), subscribe()];
     if (count() > before) this.lostSubscriptions.add(`${this.names.get(copy)}.${key}(...)`);
     return result;
