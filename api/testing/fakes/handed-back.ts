@@ -12,9 +12,10 @@ import {
   childrenOf,
   fieldsOf,
   isCollection,
+  isHolder,
   isObject,
   isRecord,
-  isSmallHolder,
+  isSmall,
   OPTIONS_DEPTH,
 } from "./shapes.ts";
 import { objectView, viewOf } from "./views.ts";
@@ -37,7 +38,7 @@ function handlesIn(value: unknown, handleOf: HandleOf, depth: number, seen = new
   if (!isObject(value)) return [];
   if (isProxy(value)) return [handleOf(value) ?? []].flat();
   // An instance with methods keeps its stand-ins, because the calls of those methods must remain operations.
-  if (depth === 0 || seen.has(value) || !(isSmallHolder(value) || isRecord(value))) return [];
+  if (depth === 0 || seen.has(value) || !(isHolder(value) || isRecord(value)) || !isSmall(value)) return [];
   seen.add(value);
   const members =
     value instanceof Map ? [...value].flat() : isCollection(value) ? childrenOf(value) : fieldsOf(value);

@@ -3,6 +3,7 @@
 import { EventEmitter } from "node:events";
 import type { Duplex } from "node:stream";
 import { inspect } from "node:util";
+import { readableValuesOf } from "../../../models/system/user-code/readable-fields.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 
 export type Method = (...given: unknown[]) => unknown;
@@ -117,8 +118,7 @@ export function isReadOnly(value: object, key: PropertyKey): boolean {
 /** Every call of a fake searches its arguments for objects. A collection with more elements is probably data. */
 const SEARCHED_MAX = 100;
 
-export const isSmallHolder = (value: object): boolean =>
-  isHolder(value) && childrenOf(value).length <= SEARCHED_MAX;
+export const isSmall = (value: object): boolean => childrenOf(value).length <= SEARCHED_MAX;
 
 /** Node's emitter and the libraries that imitate it keep their listeners in this field, which a copy does not share. */
 export const holdsListeners = (value: object): boolean =>
@@ -161,8 +161,8 @@ function isOfPlatform(prototype: object, tag: string): boolean {
 /** Lists the methods that subclasses and fields add to a built-in object, as in `class Router extends Map`. */
 export function addedMethodsOf(value: object): Member[] {
   const tag = tagOf(value);
-  // An operation's promise is of a subclass.
-  if (tag === "Promise") return [];
+  // An operation's promise is of a subclass, and an object such as `console` has the platform's methods in its own fields.
+  if (tag === "Promise" || !isFunction(Reflect.get(globalThis, tag))) return [];
   // A list may have a great many keys.
   const keys = Array.isArray(value) || ArrayBuffer.isView(value) ? [] : Object.keys(value);
   const members = keys.map((key) => memberOf(value, key));
@@ -269,7 +269,7 @@ const isUnwatchable = (value: object): boolean =>
     ({ holder, value: member }) =>
       holder === value &&
       isFunction(member) &&
-      (Object.isFrozen(value) || partsIn(Object.values(member)).length > 0),
+      (Object.isFrozen(value) || partsIn(readableValuesOf(member)).length > 0),
   );
 
 /** Whether a value must be treated as a part of a client before any of its methods has run. */

@@ -12,13 +12,19 @@ interface Keys {
   shown(stored: unknown): unknown;
 }
 
+function configurableMember(object: object, key: PropertyKey): PropertyDescriptor | undefined {
+  const member = Reflect.getOwnPropertyDescriptor(object, key);
+  return member && { ...member, configurable: true };
+}
+
 /** A proxy must show each read-only member of its target unchanged. So an object with such a member gets a copy as the target. */
 export function objectView(object: object, traps: ProxyHandler<object>): object {
   const hasReadOnly =
     !Array.isArray(object) && Reflect.ownKeys(object).some((key) => isReadOnly(object, key));
   if (!hasReadOnly && !Object.isFrozen(object)) return new Proxy(object, traps);
-  const copy = Array.isArray(object) ? [...object] : { ...object };
-  Object.setPrototypeOf(copy, Object.getPrototypeOf(object));
+  const copy = Object.setPrototypeOf(Array.isArray(object) ? [...object] : {}, Object.getPrototypeOf(object));
+  for (const key of Array.isArray(object) ? [] : Reflect.ownKeys(object))
+    Reflect.defineProperty(copy, key, configurableMember(object, key)!);
   if (Object.isFrozen(object)) return new Proxy(copy, traps);
   return new Proxy(copy, {
     has: (_, key) => key in object,
@@ -26,10 +32,7 @@ export function objectView(object: object, traps: ProxyHandler<object>): object 
     ownKeys: () => Reflect.ownKeys(object),
     defineProperty: (_, key, member) => Reflect.defineProperty(object, key, member),
     deleteProperty: (_, key) => Reflect.deleteProperty(object, key),
-    getOwnPropertyDescriptor(_, key) {
-      const member = Reflect.getOwnPropertyDescriptor(object, key);
-      return member && { ...member, configurable: true };
-    },
+    getOwnPropertyDescriptor: (_, key) => configurableMember(object, key),
     ...traps,
   });
 }

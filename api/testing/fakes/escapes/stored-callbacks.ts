@@ -5,6 +5,7 @@
 
 import { types } from "node:util";
 import { hasHiddenState } from "../../../../models/system/isolation/detached-copy.ts";
+import { readableValuesOf } from "../../../../models/system/user-code/readable-fields.ts";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
 import type { Callbacks, Destination } from "../identity/callbacks.ts";
 import { immutableCopiesOf } from "../identity/immutable-copies.ts";
@@ -49,9 +50,9 @@ const ANY_LISTENER: Method = () => {};
 
 /** Lists the members that may be or hold listeners. An emitter keeps its own in a field that starts with an underscore. */
 function candidatesIn(value: object): unknown[] {
-  if (Array.isArray(value)) return Object.values(value);
+  if (Array.isArray(value)) return readableValuesOf(value);
   if (isHolder(value))
-    return isCollection(value) ? [...value.values(), ...Object.values(value)] : fieldsOf(value);
+    return isCollection(value) ? [...value.values(), ...readableValuesOf(value)] : fieldsOf(value);
   const fields = Object.keys(value).flatMap((key) => (key.startsWith("_") ? [] : [storedIn(value, key)]));
   return fields.filter((each) => isObject(each) && !isProxy(each) && (isFunction(each) || isHolder(each)));
 }

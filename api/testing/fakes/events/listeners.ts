@@ -9,7 +9,7 @@ import {
   isHolder,
   isObject,
   isOptions,
-  isSmallHolder,
+  isSmall,
   type Method,
   mayHideListeners,
   methodsOf,
@@ -68,7 +68,7 @@ export function withObjectRelays(
 ): unknown {
   if (!isObject(given) || isProxy(given)) return given;
   const relayed = relayedObject(given, giver);
-  if (relayed !== undefined || depth === 0 || !isSmallHolder(given)) return relayed ?? given;
+  if (relayed !== undefined || depth === 0 || !isHolder(given) || !isSmall(given)) return relayed ?? given;
   return changedOnce(given, known, (member) => withObjectRelays(member, giver, depth - 1, known));
 }
 

@@ -284,6 +284,14 @@ test.each([
   expect(console.warn.mock.calls.join()).toContain("bus.connect().charge(...) gets no faults");
 });
 
+test("the platform's objects in options do not count as a function's code", async () => {
+  const db = external("db", () => createDatabase(({ session }) => session.id()));
+  const others = [console, new Map(), new Headers(), new TypeError("slow"), Buffer.from("a"), [].values()];
+  const f = async () => db.find({ session: await db.startSession(), others }).toArray();
+  await checkEveryFault({ f }, (cluster) => cluster.call("f"), { faults: [], runs: 2 });
+  expect(console.warn).not.toHaveBeenCalled();
+});
+
 test("a test that passes with a stand-in in its fake gets no further runs", async () => {
   const pool = external("pool", createPool);
   const f = async () => pool.releaseAll([await pool.connect()]);
