@@ -204,7 +204,10 @@ function attempt(
   try {
     end = withServices(services, () => {
       // The body may wait for a promise before the first use of a fake.
-      if (serviceNames.size > 0) services.stored.watchPromises(services.scope);
+      if (serviceNames.size > 0) {
+        services.stored.watchPromises(services.scope);
+        services.contextReads.watchStorages();
+      }
       const ending = execute(cluster, scope, body, workMax);
       interruptedFake = services.runningMethods > 0;
       return ending;

@@ -7,9 +7,8 @@
 import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
 import type { InContext, OwnStorage } from "../../../scenarios/sandbox/async-context.ts";
 import { isStorageOfUser } from "../../../scenarios/sandbox/sandbox.ts";
-import { EnteredValues, type Step } from "./entered-values.ts";
+import { EnteredValues, isCalledByNode, type Step } from "./entered-values.ts";
 import type { Replacements } from "./replacements.ts";
-import { fileOf, runningFrames } from "./running-code.ts";
 import type { Method } from "./shapes.ts";
 
 /** The parts of a `Callee` that a warning needs. */
@@ -34,8 +33,7 @@ interface Caller {
   readonly lacksFakesContext: boolean;
 }
 
-interface EnteringCall {
-  readonly reader: Reader;
+interface EnteringCall extends Pick<Call, "reader" | "caller"> {
   /** Has the values with which the method reached its first `await`. */
   readonly end: AsyncResource;
 }
@@ -63,6 +61,20 @@ const lateValue = ({ name, service }: Reader): Warning => ({
   text: `${name}(...) sets an AsyncLocalStorage with enterWith, but code has read that storage before the method ran, so the result of the test can be wrong. Await the call first, or set the value in a synchronous method.`,
 });
 
+/** `call` is the operation whose method makes a read, if that method lacks its caller's values. */
+function warningFor(read: () => unknown, call?: Call, entering?: EnteringCall): Warning | undefined {
+  const value = read();
+  // The fake has set this value itself.
+  if (call !== undefined && !Object.is(call.start.runInAsyncScope(read), value)) return undefined;
+  if (entering !== undefined)
+    return Object.is(entering.end.runInAsyncScope(read), value) ? undefined : lostValue(entering.reader);
+  if (call === undefined) return undefined;
+  const ofCaller = call.caller.runInAsyncScope(read);
+  // A callback's operations get the values of the fake's transaction, even if that callback lacks them.
+  const isIntended = Object.is(ofCaller, value) || (call.lacksFakesContext && ofCaller === undefined);
+  return isIntended ? undefined : hiddenValue(call.reader);
+}
+
 export class ContextReads {
   /** For each service, a warning about the first read that has missed a value. */
   readonly warnings: Map<string, string> = new Map();
@@ -89,13 +101,19 @@ export class ContextReads {
   call<Value>(operation: Caller, reader: Reader, inCaller: InContext, method: () => Value): Value {
     const step = this.steps.get(operation);
     if (step === undefined) return method();
-    if (!operation.hasCallersContext) {
-      // Before Node.js 24, `enterWith` changes the snapshot in which it runs, so this copies the caller's values.
-      const [caller, start] = [inCaller(() => new AsyncResource("Caller")), new AsyncResource("MethodStart")];
-      this.calls.set(operation, { reader, lacksFakesContext: operation.lacksFakesContext, caller, start });
-    }
+    // Before Node.js 24, `enterWith` changes the snapshot in which it runs, so this copies the caller's values.
+    const caller = inCaller(() => new AsyncResource("Caller"));
+    const { hasCallersContext, lacksFakesContext } = operation;
+    if (!hasCallersContext)
+      this.calls.set(operation, {
+        reader,
+        lacksFakesContext,
+        caller,
+        start: new AsyncResource("MethodStart"),
+      });
+    const describe = (): EnteringCall => ({ reader, caller, end: new AsyncResource("MethodReturn") });
     try {
-      return this.entered.inMethod(step, method, () => ({ reader, end: new AsyncResource("MethodReturn") }));
+      return this.entered.inMethod(step, method, describe);
     } finally {
       if (this.entered.wasReadEarly(step)) this.warn(lateValue(reader));
     }
@@ -105,19 +123,23 @@ export class ContextReads {
     this.entered.end();
   }
 
-  private watchStorages(): void {
+  /** Call it before the functions run, because an `AsyncLocalStorage.run` may begin before their first operation. */
+  watchStorages(): void {
     if (this.isWatching) return;
     this.isWatching = true;
     this.entered.watch(this.replacements);
     const apply = (getStore: Method, storage: object): unknown => {
       const read = (): unknown => getStore.call(storage);
       if (!isStorageOfUser(storage)) return read();
-      const entering = this.entered.enteringCallOf(storage);
-      if (entering?.reader.sharesAsyncContext) return entering.end.runInAsyncScope(read);
-      const warning = this.warningFor(read, entering);
-      if (warning === undefined || this.warnings.has(warning.service)) return read();
-      // `AsyncLocalStorage.run` reads the value that it is about to replace, which is not a use of that value.
-      if (!runningFrames(1, apply).some((frame) => fileOf(frame).startsWith("node:"))) this.warn(warning);
+      const call = this.calls.get(this.runningCall.getStore()!);
+      const ofCaller = call === undefined ? read() : call.caller.runInAsyncScope(read);
+      const entering = this.entered.enteringCallOf(storage, ({ caller }) =>
+        Object.is(caller.runInAsyncScope(read), ofCaller),
+      );
+      if (entering?.reader.sharesAsyncContext && !isCalledByNode(apply))
+        return entering.end.runInAsyncScope(read);
+      const warning = warningFor(read, call, entering);
+      if (warning && !this.warnings.has(warning.service) && !isCalledByNode(apply)) this.warn(warning);
       return read();
     };
     // Node.js has no list of its storages, so only the class can show a read. A scan for stored callbacks does not enter a proxy's traps.
@@ -127,18 +149,5 @@ export class ContextReads {
 
   private warn({ service, text }: Warning): void {
     if (!this.warnings.has(service)) this.warnings.set(service, text);
-  }
-
-  private warningFor(read: () => unknown, entering: EnteringCall | undefined): Warning | undefined {
-    const [value, call] = [read(), this.calls.get(this.runningCall.getStore()!)];
-    // The fake has set this value itself.
-    if (call !== undefined && !Object.is(call.start.runInAsyncScope(read), value)) return undefined;
-    if (entering !== undefined)
-      return Object.is(entering.end.runInAsyncScope(read), value) ? undefined : lostValue(entering.reader);
-    if (call === undefined) return undefined;
-    const ofCaller = call.caller.runInAsyncScope(read);
-    // A callback's operations get the values of the fake's transaction, even if that callback lacks them.
-    const isIntended = Object.is(ofCaller, value) || (call.lacksFakesContext && ofCaller === undefined);
-    return isIntended ? undefined : hiddenValue(call.reader);
   }
 }

@@ -4,9 +4,11 @@
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
+import { runningActivation } from "../../../models/async/activation.ts";
 import { OwnStorage } from "../../../scenarios/sandbox/async-context.ts";
 import { isStorageOfUser } from "../../../scenarios/sandbox/sandbox.ts";
 import type { Replacements } from "./replacements.ts";
+import { type AnyFunction, fileOf, runningFrames } from "./running-code.ts";
 import type { Method } from "./shapes.ts";
 
 /** The start of an operation, a call of `enterWith`, or the start or the end of an `AsyncLocalStorage.run`. */
@@ -22,17 +24,31 @@ export interface Step<Call> {
   call?: Call;
 }
 
+/**
+ * Whether a read has the value with which a call began. The steps miss an `AsyncLocalStorage.run` between the two if a library has
+ * bound the original method.
+ */
+type IsInScope<Call> = (call: Call) => boolean;
+
 interface Read<Call> {
   readonly storage: object;
   readonly step: Step<Call> | undefined;
+  readonly isInScope: IsInScope<Call>;
 }
 
-function lastToChange<Call>(storage: object, latest: Step<Call> | undefined): Step<Call> | undefined {
-  let step = latest;
-  while (step !== undefined && (!step.storages.includes(storage) || step.restores !== undefined))
-    step = step.storages.includes(storage) ? step.restores : step.previous;
-  return step;
+/** Returns the step whose value a read would have in plain Node.js. */
+function sourceOf<Call>({ storage, step: latest, isInScope }: Read<Call>): Step<Call> | undefined {
+  for (let step = latest; step !== undefined; ) {
+    const hasChanged = step.storages.includes(storage) && (step.call === undefined || isInScope(step.call));
+    if (hasChanged && step.restores === undefined) return step;
+    step = hasChanged ? step.restores : step.previous;
+  }
+  return undefined;
 }
+
+/** `AsyncLocalStorage.run` may read, replace and restore a value through the public methods. Those calls are not the user's. */
+export const isCalledByNode = (trap: AnyFunction): boolean =>
+  runningFrames(1, trap).some((frame) => fileOf(frame).startsWith("node:"));
 
 export class EnteredValues<Call> {
   /** Each step is set with `enterWith`, so Node.js itself decides which code it reaches. */
@@ -45,7 +61,7 @@ export class EnteredValues<Call> {
   /** Node.js has no list of its storages, so only the class can show their changes. */
   watch(replacements: Replacements): void {
     const onEnter = (enterWith: Method, storage: object, given: unknown[]): unknown => {
-      if (this.isFollowed(storage)) this.addStep([storage]);
+      if (this.isFollowed(storage) && !isCalledByNode(onEnter)) this.addStep([storage]);
       return Reflect.apply(enterWith, storage, given);
     };
     const onRun = (run: Method, storage: object, given: unknown[]): unknown => {
@@ -86,23 +102,23 @@ export class EnteredValues<Call> {
   /** Whether code has read a storage before an operation's method has entered the value that this code would have in plain Node.js. */
   wasReadEarly(operation: Step<Call>): boolean {
     const reads = operation.call === undefined ? [] : this.reads.slice(operation.readsBefore);
-    return reads.some(({ storage, step }) => lastToChange(storage, step) === operation);
+    return reads.some((read) => sourceOf(read) === operation);
   }
 
   /** Notes a read. Returns undefined if the running code would have a value that no method has entered. */
-  enteringCallOf(storage: object): Call | undefined {
-    const [step, last] = [this.latest.getStore(), this.reads.at(-1)];
-    if (last?.storage !== storage || last.step !== step) this.reads.push({ storage, step });
-    return this.enteredByMethods.has(storage) ? lastToChange(storage, step)?.call : undefined;
+  enteringCallOf(storage: object, isInScope: IsInScope<Call>): Call | undefined {
+    const [read, last] = [{ storage, step: this.latest.getStore(), isInScope }, this.reads.at(-1)];
+    if (last?.storage !== storage || last.step !== read.step) this.reads.push(read);
+    return this.enteredByMethods.has(storage) ? sourceOf(read)?.call : undefined;
   }
 
   end(): void {
     this.latest.disable();
   }
 
-  /** A change before the first operation cannot hide the value of a method. */
+  /** Only a function's change can decide which code gets the value of a method. */
   private isFollowed(storage: object): boolean {
-    return isStorageOfUser(storage) && this.latest.getStore() !== undefined;
+    return isStorageOfUser(storage) && (runningActivation() ?? this.latest.getStore()) !== undefined;
   }
 
   private addStep(storages: readonly object[], restores?: Step<Call>): Step<Call> {
@@ -112,10 +128,11 @@ export class EnteredValues<Call> {
   }
 
   private enteredSince(start: Step<Call>): object[] {
-    const steps = new Set<Step<Call>>();
-    for (let step = this.latest.getStore(); step !== undefined && step !== start; step = step.previous)
-      steps.add(step);
+    const [steps, latest] = [new Set<Step<Call>>(), this.latest.getStore()];
+    for (let step = latest; step !== undefined && step !== start; step = step.previous) steps.add(step);
     const changed = new Set([...steps].flatMap(({ storages }) => storages));
-    return [...changed].filter((storage) => steps.has(lastToChange(storage, this.latest.getStore())!));
+    return [...changed].filter((storage) =>
+      steps.has(sourceOf({ storage, step: latest, isInScope: () => true })!),
+    );
   }
 }

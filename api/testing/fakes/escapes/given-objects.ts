@@ -84,7 +84,8 @@ export class GivenObjects {
   }
 
   private watchMembers(given: object, to: Destination, reason: string): void {
-    for (const { holder, key, value, get } of isBuiltIn(given) ? addedMethodsOf(given) : membersOf(given)) {
+    const members = isBuiltIn(given) && !isFunction(given) ? addedMethodsOf(given) : membersOf(given);
+    for (const { holder, key, value, get } of members) {
       const method: unknown = value ?? get;
       if (!isFunction(method) || isProxy(method) || isClass(method)) continue;
       if (this.host.isCallback(method) || isOfNode(holder) || holder === Function.prototype) continue;

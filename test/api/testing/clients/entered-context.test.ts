@@ -80,6 +80,8 @@ test("each call reads the values that it reads in a process of its own", { timeo
   ),
 );
 
+const boundRun = user.run.bind(user);
+
 /** Each runs a helper's steps. They differ in whether a value that the helper enters reaches the code after it. */
 const HELPERS = {
   direct: (steps) => steps(),
@@ -97,7 +99,7 @@ const { logIns } = fc.letrec((tie) => ({
   step: fc.oneof(
     { maxDepth: 2 },
     fc.constantFrom("logIn", "logIn", "logOut", "lateLogIn", "inScope", "enter", "leave", "read", "user"),
-    fc.constantFrom("logIn", "read"),
+    fc.constantFrom("logIn", "read", "logIn in a bound scope"),
     fc.record({ helper: fc.constantFrom(...Object.keys(HELPERS)), steps: tie("logIns") }),
   ),
 }));
@@ -126,6 +128,7 @@ test("code gets a value that a declared client has entered, and otherwise a warn
           else if (step === "leave") user.enterWith(undefined);
           else if (step === "read") seen.push(read());
           else if (step === "user") seen.push(await client.user());
+          else if (step === "logIn in a bound scope") await boundRun(name, () => client.logIn("inner"));
           else await client[step](name);
         }
         return seen;

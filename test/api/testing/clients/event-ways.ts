@@ -258,7 +258,17 @@ export const OBJECTS = {
     (listener) => ({ all: [receiver(listener)] }),
     ({ all }, event) => new all[0]().receive(event),
   ],
-  "static method": [(listener) => Object.assign(class {}, { receive: (event) => listener(event) }), receive],
+  "static method": [
+    (listener) =>
+      class {
+        id = 1;
+        static receive(event) {
+          return listener(event);
+        }
+      },
+    receive,
+  ],
+  "static field": [(listener) => Object.assign(class {}, { receive: (event) => listener(event) }), receive],
   "argument of a base class": [
     (listener) => {
       class Job {
