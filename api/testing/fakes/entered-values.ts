@@ -48,14 +48,13 @@ function sourceOf<Call>({ storage, step: latest, isInScope }: Read<Call>): Step<
 
 /** `AsyncLocalStorage.run` may read, replace and restore a value through the public methods. Those calls are not the user's. */
 export const isCalledByNode = (trap: AnyFunction): boolean =>
-  runningFrames(1, trap).some((frame) => fileOf(frame).startsWith("node:"));
+  runningFrames(1, trap).some((frame) => /^node:.*async_/.test(fileOf(frame)));
 
 export class EnteredValues<Call> {
   /** Each step is set with `enterWith`, so Node.js itself decides which code it reaches. */
   private readonly latest = new OwnStorage<Step<Call>>({ followsUser: true });
   /** The storages in which a method has entered a value. A read of any other storage needs no search of the steps. */
   private readonly enteredByMethods = new Set<object>();
-
   private readonly reads: Read<Call>[] = [];
 
   /** Node.js has no list of its storages, so only the class can show their changes. */
