@@ -124,10 +124,10 @@ export function failureOf(run: Run, deployment: TestDeployment, context: Failure
 function withExplanation(thrown: unknown, explanation: string): Error {
   const original = isError(thrown) ? thrown : new Error(`the test threw ${showValue(thrown)}`);
   const line = sourceLineOf(original);
-  const own = original.message.startsWith(USER_CODE_ERROR)
-    ? original.message.slice(USER_CODE_ERROR.length)
-    : undefined;
-  const message = `${own === undefined ? original.message : `${own}${line === undefined ? "" : ` (${line})`}`}\n\n${explanation}\n`;
+  // Code may have assigned a server's response to the error, including a message that is not a string.
+  const text = typeof original.message === "string" ? original.message : showValue(original.message);
+  const own = text.startsWith(USER_CODE_ERROR) ? text.slice(USER_CODE_ERROR.length) : undefined;
+  const message = `${own === undefined ? text : `${own}${line === undefined ? "" : ` (${line})`}`}\n\n${explanation}\n`;
   const frames =
     framesOfUser(original).length > 0 ? framesOfUser(original) : String(original.stack).split("\n");
   const stack = [`${original.name}: ${message}`, ...frames.filter((each) => /^ +at /.test(each))].join("\n");

@@ -85,6 +85,6 @@ function build(system: AnyDefinition, settings: Values): SystemDeployment {
 /** Describes an error that a system threw while its processes were being listed. */
 export function buildFailure(system: string, thrown: unknown): string {
   const reason =
-    thrown instanceof Error ? thrown.message.replace(USER_CODE_ERROR, "") : JSON.stringify(thrown);
+    thrown instanceof Error ? String(thrown.message).replace(USER_CODE_ERROR, "") : JSON.stringify(thrown);
   return `${system} cannot be built with these settings: ${reason}`;
 }

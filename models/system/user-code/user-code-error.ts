@@ -12,7 +12,7 @@ export const userCodeError = (message: string): Error => new Error(`${USER_CODE_
 
 /** Whether an error reports a mistake in a user's code. */
 export const isMisuse = (error: unknown): error is Error =>
-  error instanceof Error && error.message.startsWith(USER_CODE_ERROR);
+  error instanceof Error && String(error.message).startsWith(USER_CODE_ERROR);
 
 /** Gives `error` the stack frames of `place`, so that it points at the user's code. */
 export function errorAt(error: Error, place: Error | undefined): Error {

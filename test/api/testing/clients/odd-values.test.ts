@@ -32,6 +32,7 @@ const ROUTES = {
   "synchronous argument": (db, make) => db.set(make()),
   result: async (db, _make, idOf) => idOf(await db.load()),
   property: (db, _make, idOf) => idOf(db.value),
+  thrown: (db, _make, idOf) => db.raise().catch(idOf),
   error: (db, _make, idOf) => db.fail().catch(({ detail }) => idOf(detail)),
 };
 
@@ -61,6 +62,7 @@ test("a getter that throws does not fail code that never reads it", { timeout: 0
         set: idOf,
         send: async (value) => idOf(value),
         load: async () => make(),
+        raise: () => Promise.reject(make()),
         async fail() {
           throw Object.assign(new Error("failed"), { detail: make() });
         },
@@ -73,3 +75,8 @@ test("a getter that throws does not fail code that never reads it", { timeout: 0
     { seed: 1, numRuns: Number(process.env.OBJECT_RUNS ?? 200) },
   ),
 );
+
+test("a failure shows a message that is not a string", async () => {
+  const body = () => Promise.reject(KINDS["error without a text"]());
+  await expect(checkEveryFault({ f: async () => {} }, body)).rejects.toThrow(/^{ reason: "declined" }/);
+});
