@@ -136,8 +136,7 @@ export class ContextReads {
       const entering = this.entered.enteringCallOf(storage, ({ caller }) =>
         Object.is(caller.runInAsyncScope(read), ofCaller),
       );
-      if (entering?.reader.sharesAsyncContext && !isCalledByNode(apply))
-        return entering.end.runInAsyncScope(read);
+      if (entering?.reader.sharesAsyncContext) return entering.end.runInAsyncScope(read);
       const warning = warningFor(read, call, entering);
       if (warning && !this.warnings.has(warning.service) && !isCalledByNode(apply)) this.warn(warning);
       return read();

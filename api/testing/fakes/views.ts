@@ -28,7 +28,6 @@ export function objectView(object: object, traps: ProxyHandler<object>): object 
   if (Object.isFrozen(object)) return new Proxy(copy, traps);
   return new Proxy(copy, {
     has: (_, key) => key in object,
-    set: (_, key, value) => Reflect.set(object, key, value),
     ownKeys: () => Reflect.ownKeys(object),
     defineProperty: (_, key, member) => Reflect.defineProperty(object, key, member),
     deleteProperty: (_, key) => Reflect.deleteProperty(object, key),

@@ -3,6 +3,7 @@
 import { hasHiddenState } from "../../../../models/system/isolation/detached-copy.ts";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
 import {
+  addedMethodsOf,
   type Collection,
   isCollection,
   isFunction,
@@ -53,8 +54,12 @@ export function changedCopy(holder: object, change: (member: unknown) => unknown
         holder instanceof Map ? new Map(changed) : new Set(changed.map(([, each]) => each)),
         holder,
       );
-  // A subclass's methods could not read their private fields in a copy.
-  return hasHiddenState(holder) ? copy : Object.setPrototypeOf(copy, Object.getPrototypeOf(holder));
+  if (!hasHiddenState(holder)) return Object.setPrototypeOf(copy, Object.getPrototypeOf(holder));
+  // A subclass's methods can read their private fields only on the original.
+  for (const { key, value, get } of addedMethodsOf(holder))
+    if (!(key in copy))
+      Reflect.defineProperty(copy, key, get ? { get: get.bind(holder) } : { value: value.bind(holder) });
+  return copy;
 }
 
 const isStandardMethod = (collection: Collection, key: PropertyKey): boolean =>

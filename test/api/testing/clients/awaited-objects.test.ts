@@ -38,6 +38,7 @@ const createBus = () => ({
   charges: 0,
   later: async (object, ms = 5) => void setTimeout(() => object.receive("event"), ms),
   logLater: async (logger) => void setTimeout(() => logger.log(), 1),
+  connect: async (listeners) => void setTimeout(listeners.get("ready"), 1),
   save: (entity) => entity.beforeSave(),
   async charge() {
     this.charges++;
@@ -58,6 +59,7 @@ const programs = fc.record({
   trigger: keyOf(TRIGGERS),
   hasDeadline: fc.boolean(),
   hasOtherObjects: fc.boolean(),
+  hasOtherListeners: fc.boolean(),
 });
 
 test("a search finds exactly the double charges after such an event", { timeout: 0 }, () =>
@@ -77,6 +79,9 @@ test("a search finds exactly the double charges after such an event", { timeout:
       });
       async function f(context) {
         const [{ promise, resolve }, entity] = [Promise.withResolvers(), new Entity()];
+        // After this, the run has relays for all callbacks and for the listeners in maps.
+        if (program.hasOtherListeners)
+          await new Promise((ready, reject) => bus.connect(new Map([["ready", ready]])).catch(reject));
         await give(bus, objectFor(resolve));
         if (program.hasOtherObjects) await bus.logLater(new Logger(), await bus.save(entity));
         async function pay() {

@@ -91,6 +91,7 @@ const HELPERS = {
   // Node.js does not restore the value after an `exit` that had no value to remove.
   outOfScope: (steps, name) => user.run(name, () => user.exit(steps)),
   transaction: (steps, name, client) => client.transaction(name, async () => await steps()),
+  anonymousTransaction: (steps, _name, client) => client.transaction(undefined, async () => await steps()),
   bound: (steps) => AsyncResource.bind(steps)(),
 };
 

@@ -159,8 +159,11 @@ class Router extends Map {
 
 class PrivateRouter extends Map {
   #topic = "jobs";
+  get(topic = this.#topic) {
+    return super.get(topic);
+  }
   receive(event) {
-    return this.get(this.#topic)(event);
+    return this.get()(event);
   }
 }
 
@@ -193,6 +196,10 @@ export const OBJECTS = {
   "frozen field": [
     (listener) => Object.freeze(Object.assign(new (class {})(), { receive: listener })),
     receive,
+  ],
+  "frozen observer": [
+    (listener) => Object.freeze(Object.assign(new (class {})(), { next: listener })),
+    (observer, event) => observer.next(event),
   ],
   "nested field": [
     (listener) => Object.assign(new (class {})(), { topics: { jobs: [listener] } }),
@@ -240,7 +247,7 @@ export const OBJECTS = {
   "chain of hooks": [(listener) => Hooks.of(listener), receive],
   ...Object.fromEntries(
     Object.entries({
-      get: (router) => router.get("jobs"),
+      get: (router) => router.get(),
       loop: (router) => [...router][0][1],
     }).map(([way, find]) => [
       `${way} in a router in a field`,

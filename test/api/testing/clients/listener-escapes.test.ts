@@ -312,6 +312,11 @@ const programs = fc.record({
   awaitsEvent: fc.boolean(),
 });
 
+/** Sampling alone would omit some of the many objects. */
+const examples = OBJECT_WAYS.map((way) => [
+  { way, listener: "async", trigger: "timer", shape: "class", use: "ack" },
+]);
+
 test("a warning names exactly those calls of a listener that reach a fake directly", { timeout: 0 }, () =>
   fc.assert(
     fc.asyncProperty(programs, async ({ way, listener, trigger, shape, use, fakeAcks, awaitsEvent }) => {
@@ -369,7 +374,7 @@ test("a warning names exactly those calls of a listener that reach a fake direct
       const named = subjects().filter((subject) => !subject.startsWith("The work that bus.deliver"));
       expect(named, warnings().join("\n")).toEqual(isDirect ? ["A call of ack(...)"] : []);
     }),
-    { seed: 1, numRuns },
+    { seed: 1, numRuns: numRuns + examples.length, examples },
   ),
 );
 
