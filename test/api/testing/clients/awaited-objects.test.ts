@@ -62,6 +62,12 @@ const programs = fc.record({
   hasOtherListeners: fc.boolean(),
 });
 
+/** The relays for other listeners must leave these objects usable. */
+const examples = ["frozen observer", "router with a private field", "chain of hooks"].map((object) => [
+  { object, handover: "method", trigger: "timer", hasOtherListeners: true },
+  true,
+]);
+
 test("a search finds exactly the double charges after such an event", { timeout: 0 }, () =>
   fc.assert(
     fc.asyncProperty(programs, fc.boolean(), async (program, hasBug) => {
@@ -114,7 +120,7 @@ test("a search finds exactly the double charges after such an event", { timeout:
       } else await search;
       expect(console.warn.mock.calls.join()).not.toMatch(/gets no faults/);
     }),
-    { seed: 1, numRuns: Number(process.env.OBJECT_RUNS ?? 60) },
+    { seed: 1, numRuns: Number(process.env.OBJECT_RUNS ?? 60), examples },
   ),
 );
 
