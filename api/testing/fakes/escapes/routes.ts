@@ -248,7 +248,7 @@ export class Escapes {
     // An operation does not copy a frozen object, so `copies` lacks it.
     for (const each of given) if (Object.isFrozen(each) && !others.has(each)) objects.noteOwn(each);
     for (const input of new Set([...inputs, ...given])) this.givenObjects.watch(input, to, reason);
-    // The listeners in a copied holder are the operation's callbacks, but no copy is made of a subclass that has functions in fields.
+    // The listeners in a copied collection are the operation's callbacks. Those in a shared collection need wrappers here.
     const instances = given.filter((each) => objects.isOwn(each) && !isHolder(each) && !isFunction(each));
     for (const each of [...instances, ...shared.filter(isCollection)]) {
       const form = this.storedCallbacks.passed(each, to);

@@ -65,7 +65,7 @@ export class ObjectRemedies {
     this.learnt = learnt;
   }
 
-  /** Returns the remedy for a class or a list if the run has it, and otherwise proposes it. A class comes with the object that is given. */
+  /** Returns the remedy for a class or a list if the run has it, and otherwise proposes it. For a class, `given` is its object. */
   remedyFor(subject: string, given?: object): ObjectRemedy | undefined {
     const remedy: ObjectRemedy = `${subject} has relays for its methods`;
     if (this.learnt.has(remedy)) return remedy;

@@ -50,9 +50,9 @@ export function changedCopy(holder: object, change: (member: unknown) => unknown
     return Object.setPrototypeOf({ ...holder, ...Object.fromEntries(others) }, Object.getPrototypeOf(holder));
   const copy = Array.isArray(holder)
     ? Object.assign([], holder, Object.fromEntries(others))
-    : Object.assign(
+    : Object.defineProperties(
         holder instanceof Map ? new Map(changed) : new Set(changed.map(([, each]) => each)),
-        holder,
+        Object.getOwnPropertyDescriptors(holder),
       );
   if (!hasHiddenState(holder)) return Object.setPrototypeOf(copy, Object.getPrototypeOf(holder));
   // A subclass's methods can read their private fields only on the original.
