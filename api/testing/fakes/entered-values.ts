@@ -11,7 +11,7 @@ import type { Replacements } from "./replacements.ts";
 import { type AnyFunction, fileOf, runningFrames } from "./running-code.ts";
 import type { Method } from "./shapes.ts";
 
-/** The start of an operation, a call of `enterWith`, or the start or the end of an `AsyncLocalStorage.run`. */
+/** The start of an operation, a call of `enterWith` or `disable`, or the start or the end of an `AsyncLocalStorage.run`. */
 export interface Step<Call> {
   readonly previous: Step<Call> | undefined;
   /** The storages that the step has changed. For an operation, these are known once its method has run. */
@@ -59,9 +59,10 @@ export class EnteredValues<Call> {
 
   /** Node.js has no list of its storages, so only the class can show their changes. */
   watch(replacements: Replacements): void {
-    const onEnter = (enterWith: Method, storage: object, given: unknown[]): unknown => {
+    const onEnter = (change: Method, storage: object, given: unknown[]): unknown => {
+      const result = Reflect.apply(change, storage, given);
       if (this.isFollowed(storage) && !isCalledByNode(onEnter)) this.addStep([storage]);
-      return Reflect.apply(enterWith, storage, given);
+      return result;
     };
     const onRun = (run: Method, storage: object, given: unknown[]): unknown => {
       if (!this.isFollowed(storage)) return Reflect.apply(run, storage, given);
@@ -73,8 +74,8 @@ export class EnteredValues<Call> {
       }
     };
     const { prototype } = AsyncLocalStorage;
-    for (const key of ["enterWith", "run", "exit"] as const) {
-      const apply = key === "enterWith" ? onEnter : onRun;
+    for (const key of ["enterWith", "disable", "run", "exit"] as const) {
+      const apply = key === "run" || key === "exit" ? onRun : onEnter;
       replacements.replace(prototype, key, "value", new Proxy(prototype[key] as Method, { apply }));
     }
   }

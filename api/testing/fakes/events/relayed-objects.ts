@@ -54,9 +54,12 @@ export function changedCopy(holder: object, change: (member: unknown) => unknown
         holder instanceof Map ? new Map(changed) : new Set(changed.map(([, each]) => each)),
         Object.getOwnPropertyDescriptors(holder),
       );
-  if (!hasHiddenState(holder)) return Object.setPrototypeOf(copy, Object.getPrototypeOf(holder));
-  // A subclass's methods can read their private fields only on the original.
-  for (const { key, value, get } of addedMethodsOf(holder))
+  const added = addedMethodsOf(holder);
+  // A replacement of a standard method may need state that the copy lacks, as in a `WeakMap`.
+  if (!hasHiddenState(holder) && !added.some(({ key }) => isStandardMethod(holder, key)))
+    return Object.setPrototypeOf(copy, Object.getPrototypeOf(holder));
+  // A subclass's methods can find their private state only on the original.
+  for (const { key, value, get } of added)
     if (!(key in copy))
       Reflect.defineProperty(copy, key, get ? { get: get.bind(holder) } : { value: value.bind(holder) });
   return copy;

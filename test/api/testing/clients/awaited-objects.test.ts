@@ -63,10 +63,12 @@ const programs = fc.record({
 });
 
 /** The relays for other listeners must leave these objects usable. */
-const examples = ["frozen observer", "router with a private field", "chain of hooks"].map((object) => [
-  { object, handover: "method", trigger: "timer", hasOtherListeners: true },
-  true,
-]);
+const examples = [
+  "frozen observer",
+  "router with a private field",
+  "router with compiled private state",
+  "chain of hooks",
+].map((object) => [{ object, handover: "method", trigger: "timer", hasOtherListeners: true }, true]);
 
 test("a search finds exactly the double charges after such an event", { timeout: 0 }, () =>
   fc.assert(

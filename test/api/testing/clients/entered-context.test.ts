@@ -181,6 +181,19 @@ test("a search finds a double charge for the tenant that a client has entered", 
   expect(console.warn).not.toHaveBeenCalled();
 });
 
+test("disabling a storage removes the value that a client has entered", async () => {
+  const storage = new AsyncLocalStorage();
+  const create = () => ({ logIn: async (name) => storage.enterWith(name) });
+  const client = external("client", create, { sharesAsyncContext: true });
+  async function f() {
+    await client.logIn("ann");
+    const before = storage.getStore();
+    storage.disable();
+    return [before, storage.getStore() ?? "nobody"];
+  }
+  expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toEqual(["ann", "nobody"]);
+});
+
 test("a server's method can enter a value without a warning", async () => {
   const server = external("server", createClient, { sharesAsyncContext: false });
   await runOnce({ f: () => server.logIn("ann").then(read) }, (cluster) => cluster.call("f"));

@@ -167,6 +167,20 @@ class PrivateRouter extends Map {
   }
 }
 
+/** A compiler for older runtimes keeps private fields in such a map. */
+const lookups = new WeakMap();
+
+class CountingRouter extends Router {
+  constructor() {
+    super();
+    lookups.set(this, { count: 0 });
+  }
+  get(topic) {
+    lookups.get(this).count++;
+    return super.get(topic);
+  }
+}
+
 class Hooks extends Array {
   receive(event) {
     for (const hook of this) hook(event);
@@ -244,6 +258,7 @@ export const OBJECTS = {
   "field of an error": [(listener) => Object.assign(new Error("late"), { receive: listener }), receive],
   router: [(listener) => new Router().set("jobs", listener), receive],
   "router with a private field": [(listener) => new PrivateRouter().set("jobs", listener), receive],
+  "router with compiled private state": [(listener) => new CountingRouter().set("jobs", listener), receive],
   "chain of hooks": [(listener) => Hooks.of(listener), receive],
   ...Object.fromEntries(
     Object.entries({

@@ -168,7 +168,12 @@ const OBJECT_WAYS = Object.entries(OBJECTS)
     ]),
   )
   // An operation copies these objects, so their listeners are its callbacks, which have another warning.
-  .filter(([name]) => !/^(emitter|nested field|router|read-only option|symbol) by operation/.test(name));
+  .filter(
+    ([name]) =>
+      !/^(emitter|nested field|router|router with compiled private state|read-only option|symbol) by operation/.test(
+        name,
+      ),
+  );
 
 /** Each has the members with which a fake offers the events of `source`, and the code with which a function subscribes. */
 const WAYS = {
