@@ -9,6 +9,7 @@ import { isError } from "../../models/system/user-code/error-details.ts";
 import { framesOfUser, sourceLineOf } from "../../models/system/user-code/source-line.ts";
 import { USER_CODE_ERROR } from "../../models/system/user-code/user-code-error.ts";
 import type { TestDeployment } from "./deployment.ts";
+import { hasCallbackResults } from "./fakes/events/callback-results.ts";
 import { hasObjectRemedies } from "./fakes/events/object-remedies.ts";
 import { GIVES_ORIGINALS } from "./fakes/handed-back.ts";
 import { hasSynchronousOverloads } from "./fakes/overloads.ts";
@@ -80,7 +81,7 @@ export function replayOf(
     isBeforeV4: !needsV4,
     hasOverloads,
     keepsOrder,
-    relaysObjects: hasObjectRemedies(deployment.learnt),
+    relaysObjects: hasObjectRemedies(deployment.learnt) || hasCallbackResults(deployment.learnt),
     givesOriginals: deployment.learnt.has(GIVES_ORIGINALS),
   };
   return `{ replay: ${JSON.stringify(formatSchedule(replayed, deployment))} }`;

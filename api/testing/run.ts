@@ -216,7 +216,7 @@ function attempt(
     if (omission !== undefined && !("error" in end.outcome))
       end = failedWith(new Error("a workflow is not deterministic"));
   } catch (error) {
-    services.noteAborted();
+    services.noteAborted(error);
     end = failedWith(error);
   }
   const [violation] = running.invariants?.violations ?? [];

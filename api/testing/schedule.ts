@@ -36,7 +36,7 @@ export interface Schedule {
   readonly hasOverloads?: boolean;
   /** Whether a replay uses program order, as its search did. See `CallOrder`. */
   readonly keepsOrder?: boolean;
-  /** Whether a replay must first find the objects through which functions await events. See `ObjectRemedies`. */
+  /** Whether a replay must first find awaited objects and the callbacks whose results fakes need. See `ObjectRemedies` and `CallbackResults`. */
   readonly relaysObjects?: boolean;
   /** Whether a replay gives fakes their own objects in place of stand-ins, as its search did. See `HandedBack`. */
   readonly givesOriginals?: boolean;

@@ -11,6 +11,8 @@ import { isObject, type Method } from "./shapes.ts";
 
 /** A call that is an operation only because an earlier call of its method has returned a promise. */
 export interface PredictedCall {
+  /** Whether the function has read a member that no promise has. */
+  isMisread: boolean;
   /** The method's key in `TestDeployment.learnt`. */
   readonly entry: string;
   readonly method: Method;
@@ -60,22 +62,6 @@ export const hasSynchronousOverloads = (learnt: Learnt): boolean =>
     (key) => key.endsWith(IS_SEPARATE) && !learnt.has(key.slice(0, -IS_SEPARATE.length)),
   );
 
-/** The promises from which a function has read a member that no promise has, as in `db.batch().put`. */
-const misread = new WeakSet<object>();
-
-const NOTICES_MISREADS: object = new Proxy(Object.create(WatchedPromise.prototype), {
-  get(target, key, promise) {
-    // Node.js and loggers look for symbols of their own in every promise.
-    const isMember = typeof key === "string" || key === Symbol.iterator || key === Symbol.asyncIterator;
-    if (isMember && !(key in target)) misread.add(promise);
-    return Reflect.get(target, key, promise);
-  },
-});
-
-export function noticeMisreads(promise: Promise<unknown>): void {
-  if (promise instanceof WatchedPromise) Object.setPrototypeOf(promise, NOTICES_MISREADS);
-}
-
 const isMock = (method: Method): boolean =>
   ["mock", "isSinonProxy"].some((key) => Object.hasOwn(method, key));
 
@@ -91,8 +77,8 @@ export function overloadsIn(
     const { promise, operation, scope, method } = call;
     if (!WatchedPromise.isIgnored(promise) || operation.hasReturnedPromise) return false;
     // A test can count its runs, so a run that passes is repeated only if it has certainly gone wrong.
-    if (!hasFailed) return misread.has(promise) && operation.hasReturnedPromise === false;
-    if (misread.has(promise) && !scope.hasLeftOperation) return true;
+    if (!hasFailed) return call.isMisread && operation.hasReturnedPromise === false;
+    if (call.isMisread && !scope.hasLeftOperation) return true;
     // A cache or a mock returns a promise only sometimes, so its caller has forgotten an `await`, or a fault has skipped it.
     return awaitedSignatures?.has(signatureOf(call)) === false && !isMock(method);
   }

@@ -274,8 +274,9 @@ export class Services {
     return gives;
   }
 
-  /** Repeats the run with wrappers if an original may have aborted it, for example by resuming its caller inside the fake. */
-  noteAborted(): void {
+  /** Repeats the run if a relay's promise or an original callback may have aborted it, for example by resuming its caller inside the fake. */
+  noteAborted(error: unknown): void {
+    this.remedies.results.noteAborted(error);
     if (this.hasGivenOriginal) this.learnt.set(NEEDS_WRAPPERS, []);
   }
 

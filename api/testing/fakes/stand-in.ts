@@ -15,9 +15,10 @@ import { type Giver, withObjectRelays, withRelays, withRemedy } from "./events/l
 import type { ObjectRemedy } from "./events/object-remedies.ts";
 import { CONSTRUCTORS } from "./events/remedies.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
+import { noticeMisreads } from "./misreads.ts";
 import { CallbackStyle, callsBackEntry, noteCall, noticingHandler } from "./node-callbacks.ts";
 import { FRAMES, Operation } from "./operation.ts";
-import { entryOfCall, noticeMisreads } from "./overloads.ts";
+import { entryOfCall } from "./overloads.ts";
 import {
   handedBack,
   hasPendingPromise,
@@ -325,8 +326,14 @@ const argumentOf = (part: Part): Part => ({ ...resultOf(part), isIndirect: true,
 function giverTo(part: Part): Giver | undefined {
   const [activation, services] = [runningActivation(), currentServices()];
   if (activation === undefined || services === undefined) return undefined;
-  const receive = (value: unknown): unknown => received(argumentOf(part), value, services);
-  return { service: part.service, activation, services, receive };
+  const giver: Giver = {
+    service: part.service,
+    activation,
+    services,
+    receive: (value) => received(argumentOf(part), value, services),
+    give: (value) => withRelays(value, giver),
+  };
+  return giver;
 }
 
 /** Returns an argument or a property's new value, in the form in which the fake can call it back. */
@@ -445,8 +452,9 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     const promise = operation.start(given);
     if (entry === ofMethod && !isAsync(current())) {
       const [method, { scope }] = [current() as Method, activation];
-      services.predictedCalls.push({ entry, method, given: passed, scope, promise, operation });
-      noticeMisreads(promise);
+      const predicted = { entry, method, given: passed, scope, promise, operation, isMisread: false };
+      services.predictedCalls.push(predicted);
+      noticeMisreads(promise, () => void (predicted.isMisread = true));
     }
     if (callsBack !== undefined && style !== undefined)
       services.callsWithCallbacks.push({

@@ -20,7 +20,7 @@ import { listenersIn } from "./listener-lists.ts";
 import type { ObjectRemedy } from "./object-remedies.ts";
 import { changedCopy, changedOnce, classNameOf } from "./relayed-objects.ts";
 import { LISTENERS, listRemedy } from "./remedies.ts";
-import { type Receive, type Subscriber, subscriberOf } from "./subscriber.ts";
+import { type Link, type Subscriber, subscriberOf } from "./subscriber.ts";
 
 /** Whether the run has relays. Call it only where a function may subscribe to the service. */
 export function usesRelays(service: string, { strays, remedies }: Services): boolean {
@@ -29,22 +29,21 @@ export function usesRelays(service: string, { strays, remedies }: Services): boo
 }
 
 /** A function that gives values to a service. */
-export interface Giver {
+export interface Giver extends Link {
   readonly service: string;
   readonly activation: Activation;
   readonly services: Services;
-  readonly receive: Receive;
 }
 
 /** Returns a value that a function gives to a fake. If the run needs relays, its callbacks, observers and other objects have them. */
 export function withRelays(given: unknown, giver: Giver, depth: number = OPTIONS_DEPTH): unknown {
-  const { service, activation, services, receive } = giver;
+  const { service, activation, services } = giver;
   function subscriber(...listeners: Method[]): Subscriber | undefined {
     for (const listener of listeners) services.strays.noteCallback(listener);
     return usesRelays(service, services) ? subscriberOf(activation, services) : undefined;
   }
   if (!isObject(given) || isProxy(given)) return given;
-  if (isFunction(given) && !isClass(given)) return subscriber(given)?.relayOf(given, receive) ?? given;
+  if (isFunction(given) && !isClass(given)) return subscriber(given)?.relayOf(given, giver) ?? given;
   const isList = isHolder(given) && !isOptions(given) && listenersIn(given, depth).length > 0;
   if (isList && services.remedies.uses(listRemedy(`an argument of ${service}`)))
     return (
@@ -52,7 +51,7 @@ export function withRelays(given: unknown, giver: Giver, depth: number = OPTIONS
     );
   if (!isOptions(given)) {
     const observer = !isFunction(given) && isObserver(given) && subscriber(...observerMethodsOf(given));
-    return observer ? observer.observerOf(given, receive) : withObjectRelays(given, giver, depth);
+    return observer ? observer.observerOf(given, giver) : withObjectRelays(given, giver, depth);
   }
   const relayed = relayedObject(given, giver);
   if (relayed !== undefined || depth === 0) return relayed ?? given;
@@ -82,9 +81,7 @@ function relayedObject(value: object, giver: Giver): unknown {
 
 /** Returns a value in which all objects and callbacks have the relays of one remedy. */
 export const withRemedy = (value: unknown, giver: Giver, remedy: ObjectRemedy): unknown =>
-  isObject(value)
-    ? subscriberOf(giver.activation, giver.services).relayed(value, giver.receive, remedy)
-    : value;
+  isObject(value) ? subscriberOf(giver.activation, giver.services).relayed(value, giver, remedy) : value;
 
 /** Whether an object has the methods of an observer, and is not an iterator, which has `next` too. */
 const isObserver = (value: object): boolean =>

@@ -5,6 +5,7 @@
 
 import type { Outcome } from "../../../../models/system/operations/trace.ts";
 import type { TestDeployment } from "../../deployment.ts";
+import { CallbackResults } from "./callback-results.ts";
 import { ObjectRemedies } from "./object-remedies.ts";
 
 /** The entries of `learnt`. */
@@ -41,12 +42,14 @@ export class Remedies {
   /** The promises that relays have returned. Their listeners run inside a function and get faults, so they need no warning. */
   readonly deliveries: WeakSet<object> = new WeakSet();
   readonly objects: ObjectRemedies;
+  readonly results: CallbackResults;
   private readonly learnt: TestDeployment["learnt"];
   private readonly applicable = new Set<Remedy>();
 
   constructor(learnt: Remedies["learnt"]) {
     this.learnt = learnt;
     this.objects = new ObjectRemedies(learnt);
+    this.results = new CallbackResults(learnt);
   }
 
   /** Whether the run has a remedy. Call it only where that matters. */

@@ -13,11 +13,11 @@ import { type TracedCall, tracedCall } from "../../../../models/system/operation
 import { isBug, lostListeners } from "../../../../models/system/user-code/error-details.ts";
 import type { InContext } from "../../../../scenarios/sandbox/async-context.ts";
 import { type Nanos, SECOND } from "../../../../sim/units.ts";
-import { sourceOf } from "../identity/method-source.ts";
 import { disconnection, type Operation, outcomeOf } from "../operation.ts";
 import { ONE_WAY_NANOS, type Services } from "../services.ts";
-import { has, implementationOf, isAsync, type Method, OBSERVER_METHODS } from "../shapes.ts";
+import { has, isAsync, type Method, OBSERVER_METHODS } from "../shapes.ts";
 import { objectView } from "../views.ts";
+import { signatureOf } from "./callback-results.ts";
 import type { ObjectRemedy } from "./object-remedies.ts";
 import { RelayedObjects } from "./relayed-objects.ts";
 import type { WakingListener } from "./remedies.ts";
@@ -25,7 +25,13 @@ import type { WakingListener } from "./remedies.ts";
 /** A function is stuck if it gets no event for this time, which outlasts every long fault. */
 const PATIENCE_NANOS: Nanos = 3 * 3600 * SECOND;
 
-export type Receive = (value: unknown) => unknown;
+/** Converts the values that pass between a function and one of its services. */
+export interface Link {
+  /** Returns the form in which the function gets a fake's value. */
+  receive(value: unknown): unknown;
+  /** Returns the form in which the fake gets a function's value. */
+  give(value: unknown): unknown;
+}
 
 const subscribers = new WeakMap<Activation, Subscriber>();
 
@@ -35,8 +41,7 @@ export function subscriberOf(activation: Activation, services: Services): Subscr
 }
 
 /** The entry of `learnt` with which a listener always runs in its function. */
-const wakingEntryOf = (listener: Method): WakingListener =>
-  `${listener.name} ${sourceOf(implementationOf(listener))} wakes its function`;
+const wakingEntryOf = (listener: Method): WakingListener => `${signatureOf(listener)} wakes its function`;
 
 /** Makes a call, and notices whether it settles a promise or starts asynchronous work, which a predicate does not. */
 function noticingWakeUps(call: () => unknown, notice: () => void): unknown {
@@ -77,23 +82,23 @@ export class Subscriber {
   }
 
   /** A listener keeps its relay, so that the function can unsubscribe it. */
-  relayOf(listener: Method, receive: Receive): Method {
+  relayOf(listener: Method, link: Link): Method {
     if (this.relays.has(listener)) return this.relays.get(listener) as Method;
     const inCaller = AsyncLocalStorage.snapshot();
     const relay = new Proxy(listener, {
-      apply: (_, self, given) => this.invoke(listener, self, given, receive, inCaller),
+      apply: (_, self, given) => this.invoke(listener, self, given, link, inCaller),
     });
     this.relays.set(listener, relay);
     this.expectEvent();
     return relay;
   }
 
-  observerOf(observer: object, receive: Receive): object {
+  observerOf(observer: object, link: Link): object {
     if (this.relays.has(observer)) return this.relays.get(observer)!;
     const methods = new Map(
       OBSERVER_METHODS.filter((key) => has(observer, key)).map((key) => [
         key,
-        this.relayOf((Reflect.get(observer, key) as Method).bind(observer), receive),
+        this.relayOf((Reflect.get(observer, key) as Method).bind(observer), link),
       ]),
     );
     const relay = objectView(observer, { get: (_, key) => methods.get(key) ?? Reflect.get(observer, key) });
@@ -101,7 +106,7 @@ export class Subscriber {
     return relay;
   }
 
-  relayed(value: object, receive: Receive, remedy: ObjectRemedy): unknown {
+  relayed(value: object, link: Link, remedy: ObjectRemedy): unknown {
     const { activation, services } = this;
     const inCaller = AsyncLocalStorage.snapshot();
     const invoke = (method: Method, self: unknown, given: unknown[]): unknown => {
@@ -113,14 +118,15 @@ export class Subscriber {
           () => this.callInFake(method, self, given),
           () => services.learnt.set(wakes, []),
         );
-      if (!isWaiting) return this.invoke(method, self, given, receive, inCaller);
+      if (!isWaiting) return this.invoke(method, self, given, link, inCaller);
       const delivery = { remedy, scope: activation.scope, isInOwnCall: this.isInOwnCall, hasSettled: false };
       services.remedies.objects.deliveries.push(delivery);
       const around: InContext = (code) =>
         inCaller(() => noticingSettling(code, () => void (delivery.hasSettled = true)));
-      return this.invoke(method, self, given, receive, around);
+      return this.invoke(method, self, given, link, around);
     };
-    if (!this.objects.has(remedy)) this.objects.set(remedy, new RelayedObjects({ invoke, receive }));
+    if (!this.objects.has(remedy))
+      this.objects.set(remedy, new RelayedObjects({ invoke, receive: link.receive }));
     services.remedies.objects.areInUse = true;
     this.expectEvent();
     return this.objects.get(remedy)!.relayed(value);
@@ -137,7 +143,7 @@ export class Subscriber {
     listener: Method,
     self: unknown,
     given: unknown[],
-    receive: Receive,
+    link: Link,
     inCaller: InContext,
   ): unknown {
     const { activation, services } = this;
@@ -156,9 +162,19 @@ export class Subscriber {
       remedies.hasEvents = true;
       return void services.send(0, call);
     }
-    const inputs = given.map(receive);
+    remedies.results.noteArguments(given);
+    const inputs = given.map(link.receive);
     const run = (): unknown => inCaller(() => Reflect.apply(listener, self, inputs));
-    return services.watcher.ignoring(() => this.deliver(run));
+    if (remedies.has(wakes) || !remedies.results.runsInFake(listener, this.caller.status === "died"))
+      return services.watcher.ignoring(() => this.deliver(listener, run));
+    remedies.hasEvents = true;
+    try {
+      // The result of a factory is a further listener.
+      return link.give(noticingWakeUps(run, () => services.learnt.set(wakes, [])));
+    } catch (error) {
+      if (isBug(error)) runningScope()?.fail(error);
+      throw error;
+    }
   }
 
   /** The fake may need the result of a callback that it calls for this function, such as a predicate. */
@@ -172,8 +188,15 @@ export class Subscriber {
   }
 
   /** The fake can wait for a listener, and sees it fail if the function ends first. */
-  private deliver(run: () => unknown): Promise<unknown> {
+  private deliver(listener: Method, run: () => unknown): Promise<unknown> {
     const { activation, services, caller } = this;
+    const { results, deliveries } = services.remedies;
+    function runAndNote(): unknown {
+      let hasWoken = false;
+      const value = noticingWakeUps(run, () => void (hasWoken = true));
+      results.noteReturn(delivery, value, hasWoken);
+      return value;
+    }
     const result = services.callbackResult((resolve, reject) => {
       function close(): void {
         const error = disconnection("a listener");
@@ -187,7 +210,7 @@ export class Subscriber {
         // An event can arrive at any time, so the function may return while its listener runs.
         activation.scope.mayAbandon = true;
         this.expectEvent();
-        const outcome = await outcomeOf(run);
+        const outcome = await outcomeOf(isAsync(listener) ? run : runAndNote);
         // A fake that handles the failures of its listeners would hide the bug.
         if ("error" in outcome && isBug(outcome.error)) activation.scope.fail(outcome.error);
         caller.endListeners.delete(close);
@@ -195,9 +218,8 @@ export class Subscriber {
       });
       services.wakeUps.after(ONE_WAY_NANOS, activation.scope);
     });
-    // This promise has no handler, so an error that the fake ignores is reported, as it would end a real process.
-    const delivery = result.then((value) => value);
-    services.remedies.deliveries.add(delivery);
+    const delivery = results.promised(listener, result);
+    deliveries.add(delivery);
     return delivery;
   }
 

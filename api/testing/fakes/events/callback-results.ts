@@ -1,0 +1,120 @@
+/**
+ * A relay returns a promise, but a fake needs the result of a stored filter, decoder or factory immediately. A run that shows such a
+ * need is repeated, and that callback then runs inside the fake.
+ */
+
+import { WatchedPromise } from "../../../../models/async/scope.ts";
+import { showValue } from "../../../../models/system/operations/show-value.ts";
+import { isProxy } from "../../../../sim/structures/plain-data.ts";
+import type { TestDeployment } from "../../deployment.ts";
+import { piecesOf, sourceOf } from "../identity/method-source.ts";
+import { noticeMisreads } from "../misreads.ts";
+import {
+  childrenOf,
+  implementationOf,
+  isAsync,
+  isHolder,
+  isObject,
+  isThenable,
+  type Method,
+} from "../shapes.ts";
+
+type Learnt = TestDeployment["learnt"];
+
+const GIVES_RESULT = " gives its result to the fake";
+
+export const hasCallbackResults = (learnt: Learnt): boolean =>
+  [...learnt.keys()].some((key) => key.endsWith(GIVES_RESULT));
+
+/** Identifies a callback in all runs, although each run has its own closure. */
+export const signatureOf = (callback: Method): string =>
+  `${callback.name} ${sourceOf(implementationOf(callback))}`;
+
+const TEXT = /"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'/g;
+const DECLARATION = /\b(const|let|var) ([\w$]+|\{[^}]*\}|\[[^\]]*\]) ?=/g;
+const CHANGE =
+  /[^=!<>]=[^=>]|\+\+|--|\bdelete |\.(push|unshift|splice|add|set|assign|delete|emit|write)\(|\[native code\]/;
+/** Calls and keywords that have no effect besides their result. */
+const HARMLESS =
+  /(\bnew [\w$.]+|\b(if|switch|return|typeof|Number|String|Boolean|parseInt|parseFloat|(JSON|Math|Array)\.\w+|Object\.(keys|values|entries|is))|\.(includes|startsWith|endsWith|has|get|test|match|some|every|find|filter|map|split|slice|trim|at|to[A-Z]\w*))\s*\(/g;
+
+const codeOf = (callback: Method): string =>
+  piecesOf(callback)
+    .body.replace(TEXT, '""')
+    .replace(DECLARATION, "")
+    .replace(/^\s*=>/, "")
+    .trim();
+
+/** Whether a synchronous callback's result shows that the fake needs it. An arrow function often returns a value by accident. */
+function isDeliberate(callback: Method, result: unknown): boolean {
+  const code = codeOf(callback);
+  const isBlock = code.startsWith("{");
+  if (CHANGE.test(code)) return result === false && isBlock;
+  if (/[\w$)\]]\(|\?\.\(/.test(code.replace(HARMLESS, " "))) return result === false;
+  const returnsValue = !isBlock || /\breturn [^;}]/.test(code);
+  return (result ?? null) !== null || (returnsValue && callback.length > 0);
+}
+
+/** A call of a synchronous callback, for which the fake has got a promise. */
+interface Call {
+  readonly callback: Method;
+  readonly promise: Promise<unknown>;
+  /** Whether the fake has treated the promise as a plain value. */
+  isMisused: boolean;
+}
+
+export class CallbackResults {
+  /** The calls whose callbacks have not returned yet, by their promises. */
+  private readonly calls = new Map<unknown, Call>();
+  private readonly learnt: Learnt;
+
+  constructor(learnt: Learnt) {
+    this.learnt = learnt;
+  }
+
+  /** After its function's crash, a callback runs only if it changes nothing. A mock changes its list of calls. */
+  runsInFake(callback: Method, hasCrashed: boolean): boolean {
+    if (!this.learnt.has(signatureOf(callback) + GIVES_RESULT)) return false;
+    return !hasCrashed || (Object.keys(callback).length === 0 && !CHANGE.test(codeOf(callback)));
+  }
+
+  /** Returns the promise for the fake. It has no handler, so an error that the fake ignores is reported, as it would end a real process. */
+  promised(callback: Method, outcome: Promise<unknown>): Promise<unknown> {
+    if (isAsync(callback)) return outcome.then((value) => value);
+    const promise = WatchedPromise.of<unknown>({ isAwaited: false }, (resolve, reject) => {
+      outcome.then(resolve, reject);
+    });
+    const call = { callback, promise, isMisused: false };
+    const notice = (): undefined => void (call.isMisused = true);
+    this.calls.set(promise, call);
+    noticeMisreads(promise, notice);
+    return Object.defineProperty(promise, Symbol.toPrimitive, { get: notice });
+  }
+
+  /** `hasWoken` is true if the callback has settled a promise or started asynchronous work. */
+  noteReturn(promise: Promise<unknown>, result: unknown, hasWoken: boolean): void {
+    const call = this.calls.get(promise)!;
+    this.calls.delete(promise);
+    if (hasWoken || isThenable(result)) return;
+    if ((call.isMisused && result !== undefined) || isDeliberate(call.callback, result)) this.learn(call);
+  }
+
+  /** Notices a promise that the fake passes on to a listener as if it were a callback's result. */
+  noteArguments(given: readonly unknown[]): void {
+    for (const each of this.calls.size > 0 ? given.filter(isObject) : []) {
+      const members = !isProxy(each) && isHolder(each) ? childrenOf(each) : [];
+      for (const call of [each, ...members].flatMap((part) => this.calls.get(part) ?? []))
+        call.isMisused = true;
+    }
+  }
+
+  /** A fake that calls a promise or reads too deep in it ends the run before the callback can return. */
+  noteAborted(error: unknown): void {
+    if (this.calls.size > 0 && /\bTypeError\b/.test(showValue(error)))
+      for (const call of this.calls.values()) this.learn(call);
+  }
+
+  private learn({ callback, promise }: Call): void {
+    if (WatchedPromise.isIgnored(promise)) this.learnt.set(signatureOf(callback) + GIVES_RESULT, []);
+  }
+}
