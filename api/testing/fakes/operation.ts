@@ -32,6 +32,7 @@ import { FilledArguments, type Sent } from "./filled-arguments.ts";
 import type { Passer } from "./identity/callbacks.ts";
 import { handlingOf, mayWait, sourceOf } from "./identity/method-source.ts";
 import type { CallbackStyle } from "./node-callbacks.ts";
+import { isDelegating, keepPrivateState } from "./private-state.ts";
 import { ONE_WAY_NANOS, type Services } from "./services.ts";
 import {
   isAsync,
@@ -375,12 +376,13 @@ export class Operation implements Passer {
     }
     const copy = detachedCopy(value, share, (part, made) => {
       copies = made;
+      const isCallback = isFunction(part) && !isClass(part) && !isDelegating(part);
       const other =
-        this.callee.originalOf(part) ??
-        (isOpenStream(part) ? part : isFunction(part) && !isClass(part) ? pass?.(part) : undefined);
+        this.callee.originalOf(part) ?? (isOpenStream(part) ? part : isCallback ? pass?.(part) : undefined);
       if (other !== undefined) others.set(part, other);
       return other;
     });
+    keepPrivateState(copies);
     return { copy, copies, others };
   }
 
@@ -488,7 +490,10 @@ export class Operation implements Passer {
     if (!isOpen || !this.runsAsCaller(callback) || !services.usesV3()) {
       const result =
         services.escapes && !isAsync(callback)
-          ? services.escapes.invokeInFake(callee.name, { callback, self, given, call: callWith })
+          ? services.escapes.invokeInFake(
+              { name: `${callee.name}(...)`, roots: [callee.current(), callee.owner()] },
+              { callback, self, given, call: callWith },
+            )
           : callWith(given);
       if (!isThenable(result) || (isOpen && isAsync(callback)) || services.remedies.deliveries.has(result))
         return result;

@@ -6,7 +6,7 @@ export class Replacements {
   private readonly restorers: (() => void)[] = [];
 
   /** Returns false if the member cannot be changed. */
-  replace(holder: object, key: PropertyKey, field: "value" | "get", wrapped: Method): boolean {
+  replace(holder: object, key: PropertyKey, field: "value" | "get" | "set", wrapped: Method): boolean {
     const member = Reflect.getOwnPropertyDescriptor(holder, key)!;
     this.restorers.push(() => {
       if (Reflect.getOwnPropertyDescriptor(holder, key)?.[field] === wrapped)
@@ -27,7 +27,7 @@ export class Replacements {
   }
 
   /** Gives an object its own version of an inherited method. */
-  shadow(object: object, key: string, wrap: (method: Method) => Method): void {
+  shadow(object: object, key: PropertyKey, wrap: (method: Method) => Method): void {
     const method: unknown = Reflect.get(object, key);
     if (!isFunction(method) || Object.hasOwn(object, key)) return;
     const value = wrap(method);

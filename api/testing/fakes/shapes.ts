@@ -3,6 +3,7 @@
 import { EventEmitter } from "node:events";
 import type { Duplex } from "node:stream";
 import { inspect } from "node:util";
+import { WatchedPromise } from "../../../models/async/scope.ts";
 import { readableValuesOf } from "../../../models/system/user-code/readable-fields.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 
@@ -161,8 +162,8 @@ function isOfPlatform(prototype: object, tag: string): boolean {
 /** Lists the methods that subclasses and fields add to a built-in object, as in `class Router extends Map`. */
 export function addedMethodsOf(value: object): Member[] {
   const tag = tagOf(value);
-  // An operation's promise is of a subclass, and an object such as `console` has the platform's methods in its own fields.
-  if (tag === "Promise" || !isFunction(Reflect.get(globalThis, tag))) return [];
+  // The methods that bokisim adds to its own promises are not the user's, nor are those of an object without a class, such as `console`.
+  if (value instanceof WatchedPromise || !isFunction(Reflect.get(globalThis, tag))) return [];
   // A list may have a great many keys.
   const keys = Array.isArray(value) || ArrayBuffer.isView(value) ? [] : Object.keys(value);
   const members = keys.map((key) => memberOf(value, key));

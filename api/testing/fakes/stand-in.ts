@@ -35,6 +35,7 @@ import {
   watched,
   watchedForBody,
 } from "./parts.ts";
+import { keepPrivateState } from "./private-state.ts";
 import type { AnyFunction } from "./running-code.ts";
 import {
   currentServices,
@@ -279,7 +280,9 @@ function received(part: Part, value: unknown, services: Services): unknown {
   // A function in a field is a method, and is watched with its object.
   const standalone = new Set([value]);
   const afterCopying: (() => void)[] = [];
+  let made: ReadonlyMap<unknown, unknown> = new Map();
   function replace(each: object, copies: ReadonlyMap<unknown, unknown>): unknown {
+    made = copies;
     if (!parts.has(each) && isAwaitedStream(each, services)) return standIn(partFor(each, true));
     if (isStream(each)) services.noteStream(part.name, each);
     if (isStream(each) || parts.has(each)) return each;
@@ -310,11 +313,9 @@ function received(part: Part, value: unknown, services: Services): unknown {
     const noteUse = services.clients.has(each) ? () => services.watcher.noteClient() : undefined;
     return standIn({ ...handle, flush, noteUse }, false, fields);
   }
-  const result = watched(
-    part,
-    detachedCopy(value, () => {}, replace),
-    services,
-  );
+  const copied = detachedCopy(value, () => {}, replace);
+  keepPrivateState(made);
+  const result = watched(part, copied, services);
   for (const step of afterCopying) step();
   services.escapes?.noteShown(result, part.name);
   return result;

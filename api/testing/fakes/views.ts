@@ -19,10 +19,20 @@ function configurableMember(object: object, key: PropertyKey): PropertyDescripto
 
 /** A proxy must show each read-only member of its target unchanged. So an object with such a member gets a copy as the target. */
 export function objectView(object: object, traps: ProxyHandler<object>): object {
+  // A class's `prototype` is always read-only, and no view changes it.
   const hasReadOnly =
-    !Array.isArray(object) && Reflect.ownKeys(object).some((key) => isReadOnly(object, key));
+    !Array.isArray(object) &&
+    Reflect.ownKeys(object).some(
+      (key) => isReadOnly(object, key) && !(isFunction(object) && key === "prototype"),
+    );
   if (!hasReadOnly && !Object.isFrozen(object)) return new Proxy(object, traps);
-  const copy = Object.setPrototypeOf(Array.isArray(object) ? [...object] : {}, Object.getPrototypeOf(object));
+  // A bound function can be called and constructed like its original.
+  const blank = Array.isArray(object)
+    ? [...object]
+    : isFunction(object)
+      ? Function.bind.call(object, undefined)
+      : {};
+  const copy = Object.setPrototypeOf(blank, Object.getPrototypeOf(object));
   for (const key of Array.isArray(object) ? [] : Reflect.ownKeys(object))
     Reflect.defineProperty(copy, key, configurableMember(object, key)!);
   if (Object.isFrozen(object)) return new Proxy(copy, traps);

@@ -27,6 +27,20 @@ export function usesOf(callback: Method): (position: Position) => boolean {
 export const mayUseObjects = (callback: Method): boolean =>
   (["this", 0, ...Array(callback.length).keys()] as const).some(usesOf(callback));
 
+/** Matches a returned variable, field, literal, function, instance, or call of a helper such as `createHandler`. */
+const RETURNED_CODE =
+  /(^\s*(=>)?|\breturn)\s*(\(\{|new |async\b|function\b|(\([^)]*\)|[\w$]+)\s*=>|(create|make|build)[A-Z]|(?!(true|false|null|undefined)\b)[a-zA-Z_$][\w$.#]*(\[[^\]]*\])?\s*(;|\}|$))|\breturn (\{|this\.)/;
+
+/** Whether a callback may be a factory, whose result is a further listener. */
+export const mayReturnListener = (callback: Method): boolean => RETURNED_CODE.test(piecesOf(callback).body);
+
+/** Whether a callback passes an argument on to a collection's `forEach` or `map`. */
+export function isVisitor(callback: Method, index: number): boolean {
+  const { parameters, body } = piecesOf(callback);
+  const name = parameters.split(",")[index]?.trim();
+  return [...body.matchAll(/\.(?:forEach|map)\(([\w$]+)[,)]/g)].some(([, visitor]) => visitor === name);
+}
+
 /** Whether a parameter continues the fake's own work, as `next` does in a middleware. */
 export const isContinuation = (callback: Method, index: number): boolean =>
   piecesOf(callback)

@@ -151,6 +151,10 @@ export class EscapedObjects {
     if (!this.holders.has(value)) this.ofFunctions.add(value);
   }
 
+  hasEscaped(value: object): boolean {
+    return this.holders.has(value);
+  }
+
   isOwn(value: unknown): boolean {
     return this.ofFunctions.has(value as object);
   }

@@ -8,16 +8,21 @@ import { internalsOf } from "../identity/internals.ts";
 import { sourceOf } from "../identity/method-source.ts";
 import {
   addedMethodsOf,
+  childrenOf,
   isAsync,
   isBuiltIn,
   isClass,
   isFunction,
+  isHolder,
   isObject,
+  isSmall,
   type Method,
+  mayHideListeners,
   membersOf,
   OBSERVER_METHODS,
   storedIn,
 } from "../shapes.ts";
+import { isVisitor, mayReturnListener, usesOf } from "./callback-source.ts";
 import { type EscapedObjects, type Host, isOfNode, type Side } from "./escaped-objects.ts";
 import type { StoredCallbacks } from "./stored-callbacks.ts";
 
@@ -30,6 +35,8 @@ export interface Invocation {
   readonly side?: Side;
   /** Whether the callback may be a method such as `on`, which stores a fake's function or proxy and later compares it. */
   readonly mayStore?: boolean;
+  /** The fake that has got the callback, if it may also call a listener which that callback returns. */
+  readonly to?: Destination;
   /** Runs the callback with other arguments. */
   readonly call?: (inputs: unknown[]) => unknown;
 }
@@ -38,6 +45,7 @@ export interface Invocation {
 interface Routes {
   readonly objects: EscapedObjects;
   invoke(invocation: Invocation): unknown;
+  returned(result: unknown, inputs: readonly unknown[], to: Destination): unknown;
 }
 
 /** Whether a method's name suggests that a fake calls it for an event. */
@@ -55,9 +63,29 @@ function parameterFieldsOf(type: unknown): string[] {
   return [...fields, ...parameterFieldsOf(Object.getPrototypeOf(type))];
 }
 
+/** A fake may call `app.orders.created.handle(...)` on a function's `app`. */
+const NESTING = 2;
+
+/** Lists the objects with methods in the public fields of an instance, and in the lists and maps there. */
+function instancesIn(instance: object): object[] {
+  const fields = Object.keys(instance).flatMap((key) =>
+    key.startsWith("_") ? [] : [storedIn(instance, key)],
+  );
+  const isOpen = (each: unknown): each is object => isObject(each) && !isProxy(each) && !isFunction(each);
+  return fields
+    .filter(isOpen)
+    .flatMap((each) =>
+      isHolder(each) && isSmall(each) ? [each, ...childrenOf(each).filter(isOpen)] : [each],
+    )
+    .filter(mayHideListeners);
+}
+
 export class GivenObjects {
   /** For the prototype of each class that a function has given to a fake, the fields that hold the arguments of its constructor. */
   private readonly classes = new WeakMap<object, readonly string[]>();
+  private readonly watched = new WeakSet<object>();
+  /** The instances that a fake has got only inside others. They may belong to a library, whose own calls must not look like a fake's. */
+  private readonly nested = new WeakSet<object>();
   private readonly host: Host;
   private readonly routes: Routes;
   private readonly callbacks: StoredCallbacks;
@@ -68,8 +96,11 @@ export class GivenObjects {
     this.routes = routes;
   }
 
-  watch(given: unknown, to: Destination, reason: string): void {
+  watch(given: unknown, to: Destination, reason: string, depth: number = NESTING): void {
     if (!isObject(given) || isProxy(given)) return;
+    if (depth < NESTING && !this.watched.has(given)) this.nested.add(given);
+    else if (depth === NESTING) this.nested.delete(given);
+    this.watched.add(given);
     if (isFunction(given) && isClass(given)) {
       if (this.classes.has(given.prototype) || isOfNode(given.prototype)) return;
       this.classes.set(given.prototype, parameterFieldsOf(given));
@@ -80,36 +111,51 @@ export class GivenObjects {
     } else if (this.routes.objects.isOwn(given)) {
       this.watchMembers(given, to, reason);
       this.watchEmitter(given, reason);
+      for (const each of depth > 0 ? instancesIn(given) : []) this.watch(each, to, reason, depth - 1);
     }
   }
 
   private watchMembers(given: object, to: Destination, reason: string): void {
     const members = isBuiltIn(given) && !isFunction(given) ? addedMethodsOf(given) : membersOf(given);
-    for (const { holder, key, value, get } of members) {
-      const method: unknown = value ?? get;
+    for (const { holder, key, ...member } of members) {
+      const kind = member.get ? "get" : member.set ? "set" : "value";
+      const method: unknown = member[kind];
       if (!isFunction(method) || isProxy(method) || isClass(method)) continue;
       if (this.host.isCallback(method) || isOfNode(holder) || holder === Function.prototype) continue;
       const mayStore = !isAsync(method) && !isHandlerName(key);
       // `StoredCallbacks` has examined the fields, which a fake may compare.
       const isField = holder === given && !this.classes.has(given) && !isFunction(given);
-      const mayGetObjects = method.length > 0 || Boolean(this.classes.get(given)?.length);
-      if (get === undefined && mayStore && (isField || !mayGetObjects)) continue;
-      const wrap = get && this.callbacks.forGetters(to);
+      const mayGetObjects =
+        method.length > 0 || usesOf(method)(0) || Boolean(this.classes.get(given)?.length);
+      if (kind === "value" && mayStore && (isField || !(mayGetObjects || mayReturnListener(method))))
+        continue;
+      const ofResult =
+        kind === "get" || mayReturnListener(method) || isVisitor(method, 0)
+          ? this.callbacks.forResults(to)
+          : to;
       const apply = (callback: Method, self: unknown, inputs: unknown[]): unknown => {
         // A fake may take a method from its object, and call it without that receiver.
         const owner = isField || self === undefined ? given : self;
         if (!this.isCalledByFake(owner, reason)) return Reflect.apply(callback, self, inputs);
-        if (wrap && this.routes.objects.isInFake) return wrap(Reflect.apply(callback, self, inputs));
-        if (wrap) return Reflect.apply(callback, self, inputs);
-        return this.routes.invoke({ callback, self, given: inputs, reason, side: "argument", mayStore });
+        if (kind === "get") {
+          const result = Reflect.apply(callback, self, inputs);
+          return this.routes.objects.isInFake ? this.routes.returned(result, [], ofResult) : result;
+        }
+        return this.routes.invoke({
+          callback,
+          self,
+          given: inputs,
+          reason,
+          side: "argument",
+          mayStore,
+          to: ofResult,
+        });
       };
       this.routes.objects.steps++;
-      this.host.watcher.replacements.replace(
-        holder,
-        key,
-        get ? "get" : "value",
-        new Proxy(method, { apply }),
-      );
+      const [{ replacements }, wrapper] = [this.host.watcher, new Proxy(method, { apply })];
+      // A frozen prototype cannot change, but its instance can.
+      if (!replacements.replace(holder, key, kind, wrapper) && kind === "value")
+        replacements.shadow(given, key, () => wrapper);
     }
   }
 
@@ -130,6 +176,7 @@ export class GivenObjects {
   private isCalledByFake(self: unknown, reason: string): boolean {
     const { objects } = this.routes;
     if (!isObject(self) || isProxy(self) || objects.isInFunction) return false;
+    if (this.nested.has(self) && !objects.isInFake) return false;
     const fields = objects.isOwn(self) ? undefined : this.classes.get(Object.getPrototypeOf(self));
     if (fields !== undefined) objects.noteOwn(self);
     const hidden = new Map(fields?.some((key) => key.startsWith("#")) ? internalsOf(self).others : []);

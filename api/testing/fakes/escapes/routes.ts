@@ -8,6 +8,7 @@ import type { Sent } from "../filled-arguments.ts";
 import type { Destination } from "../identity/callbacks.ts";
 import { callsParameter, handlingOf } from "../identity/method-source.ts";
 import { hasErrorParameter } from "../node-callbacks.ts";
+import { delegateOf } from "../private-state.ts";
 import {
   childrenOf,
   isAsync,
@@ -22,7 +23,7 @@ import {
   recordedBy,
   tagOf,
 } from "../shapes.ts";
-import { fieldsUsedBy, isContinuation, type Position, usesOf } from "./callback-source.ts";
+import { fieldsUsedBy, isContinuation, isVisitor, type Position, usesOf } from "./callback-source.ts";
 import { EscapedObjects, isContainer, type Host as ObjectsHost, unwrapped } from "./escaped-objects.ts";
 import { GivenObjects, type Invocation } from "./given-objects.ts";
 import { HOLDERS_MAX } from "./shared-holders.ts";
@@ -213,21 +214,28 @@ export class Escapes {
 
   /** Returns the form in which a fake gets a function's value that it may store and call back later. */
   stored(value: unknown, to: Destination): unknown {
-    for (const each of objectsIn(value)) this.objects.noteOwn(each);
+    const objects = objectsIn(value);
+    for (const each of objects) this.objects.noteOwn(each);
     for (const each of codeIn(value)) this.givenObjects.watch(each, to, listenerReason(to.name));
+    this.watchDelegates(objects, to);
     return this.storedCallbacks.passed(value, to);
   }
 
+  /** Some methods of a copy run on its original, where they find the original listeners. */
+  private watchDelegates(copies: Iterable<unknown>, to: Destination): void {
+    for (const original of [...copies].map(delegateOf)) if (original !== undefined) this.stored(original, to);
+  }
+
   /** Invokes a listener inside the fake. A middleware from a library is a part of the client, so only the user's own calls count. */
-  invokeStored(name: string, callback: Method, self: unknown, given: unknown[]): unknown {
+  invokeStored(to: Destination, callback: Method, self: unknown, given: unknown[]): unknown {
     if (this.objects.isInFunction) return Reflect.apply(callback, self, given);
-    return this.invoke({ callback, self, given, reason: listenerReason(name), side: "argument" });
+    return this.invoke({ callback, self, given, reason: listenerReason(to.name), side: "argument", to });
   }
 
   /** Invokes an operation's callback inside the fake, with the fake's own objects as its arguments. */
-  invokeInFake(name: string, invocation: Omit<Invocation, "reason">): unknown {
-    const reason = `${name}(...) gave its object to a callback that returns no promise; make that callback async, and await the call in it`;
-    return this.invoke({ ...invocation, reason });
+  invokeInFake(to: Destination, invocation: Omit<Invocation, "reason">): unknown {
+    const reason = `${to.name} gave its object to a callback that returns no promise; make that callback async, and await the call in it`;
+    return this.invoke({ ...invocation, reason, to });
   }
 
   /** An async callback gets stand-ins as its arguments, but not as `this`. */
@@ -245,18 +253,19 @@ export class Escapes {
     for (const each of [...copies.values(), ...shared]) if (isObject(each)) objects.noteOwn(each);
     const reason = `${name}(...) gave its object to a method of an argument; pass an async function instead`;
     const [to, given] = [{ name: `${name}(...)`, roots }, codeIn(inputs)];
+    this.watchDelegates([...copies.keys(), ...copies.values(), ...shared], to);
     // An operation does not copy a frozen object, so `copies` lacks it.
     for (const each of given) if (Object.isFrozen(each) && !others.has(each)) objects.noteOwn(each);
     for (const input of new Set([...inputs, ...given])) this.givenObjects.watch(input, to, reason);
     // The listeners in a copied collection are the operation's callbacks. Those in a shared collection need wrappers here.
-    const instances = given.filter((each) => objects.isOwn(each) && !isHolder(each) && !isFunction(each));
+    const instances = given.filter((each) => isFunction(each) || (objects.isOwn(each) && !isHolder(each)));
     for (const each of [...instances, ...shared.filter(isCollection)]) {
       const form = this.storedCallbacks.passed(each, to);
       if (inputs.includes(each)) inputs[inputs.indexOf(each)] = form;
     }
   }
 
-  invoke({ callback, self, given, reason, side = "function", mayStore, call }: Invocation): unknown {
+  invoke({ callback, self, given, reason, side = "function", mayStore, to, call }: Invocation): unknown {
     const { objects, host } = this;
     const run: Call = call ?? ((inputs) => Reflect.apply(callback, self, inputs));
     if (host.isOver) return run(given);
@@ -267,6 +276,8 @@ export class Escapes {
       // A draft must be equal to the same draft from another callback.
       if (!isObject(each) || (!isProxy(each) && !uses(index))) return each;
       if (side === "argument" && isFunction(each) && isContinuation(callback, index)) return each;
+      if (to && side === "argument" && isFunction(each) && isVisitor(callback, index))
+        return this.visitorOf(each, to);
       if (mayStore && (isFunction(each) || isProxy(each)) && !callsParameter(callback)) return each;
       if (needsProxy(each, callback))
         return objects.observed(each, (!isProxy(each) && (each as Method).name) || "an argument", reason);
@@ -281,6 +292,27 @@ export class Escapes {
     if (isObject(result) && !isProxy(result) && /^(Async)?Generator$/.test(tagOf(result)))
       for (const key of ["next", "throw", "return"])
         host.watcher.replacements.override(result, key, asCallback);
-    return unwrapped(result);
+    return to ? this.returned(unwrapped(result), given, to) : unwrapped(result);
+  }
+
+  /** Wraps a fake's function that gets a function's listeners one by one. */
+  private visitorOf(visit: Method, to: Destination): Method {
+    return new Proxy(visit, {
+      apply: (_, self, [listener, ...rest]) => {
+        const inputs = [this.returned(listener, [], to), ...rest];
+        return this.objects.on("fake", () => Reflect.apply(visit, self, inputs));
+      },
+    });
+  }
+
+  /** Returns the form in which a fake gets a callback's result. A factory returns its function's own code, which the fake calls later. */
+  returned(result: unknown, inputs: readonly unknown[], to: Destination): unknown {
+    if (!isObject(result) || isProxy(result) || inputs.includes(result) || this.objects.hasEscaped(result))
+      return result;
+    const hasCode =
+      isFunction(result) ||
+      mayHideListeners(result) ||
+      (isHolder(result) && childrenOf(result).some(isFunction));
+    return hasCode ? this.stored(result, to) : result;
   }
 }

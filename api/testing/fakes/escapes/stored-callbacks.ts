@@ -27,7 +27,7 @@ import {
   tagOf,
 } from "../shapes.ts";
 import { objectView } from "../views.ts";
-import { mayUseObjects } from "./callback-source.ts";
+import { mayReturnListener, mayUseObjects } from "./callback-source.ts";
 
 export interface Host {
   readonly callbacks: Callbacks;
@@ -37,7 +37,7 @@ export interface Host {
 
 /** See `Escapes`. */
 interface Routes {
-  invokeStored(name: string, callback: Method, self: unknown, given: unknown[]): unknown;
+  invokeStored(to: Destination, callback: Method, self: unknown, given: unknown[]): unknown;
   track(holder: object, to: Destination, forms: Forms): void;
 }
 
@@ -48,18 +48,28 @@ const REMOVAL =
 /** Represents, in a scan, a listener that is not known yet. */
 const ANY_LISTENER: Method = () => {};
 
+/** Each listener costs a scan. A function with more fields than this is probably a mock or a library's client. */
+const FIELDS_MAX = 8;
+
 /** Lists the members that may be or hold listeners. An emitter keeps its own in a field that starts with an underscore. */
 function candidatesIn(value: object): unknown[] {
   if (Array.isArray(value)) return readableValuesOf(value);
+  if (isFunction(value) && (Object.keys(value).length > FIELDS_MAX || "mock" in value)) return [];
   if (isHolder(value))
     return isCollection(value) ? [...value.values(), ...readableValuesOf(value)] : fieldsOf(value);
-  const fields = Object.keys(value).flatMap((key) => (key.startsWith("_") ? [] : [storedIn(value, key)]));
-  return fields.filter((each) => isObject(each) && !isProxy(each) && (isFunction(each) || isHolder(each)));
+  const isFrozenCode = isFunction(value) && Object.isFrozen(value);
+  // `GivenObjects` cannot replace the static methods of a frozen class. A view can, unless they need private fields.
+  if (isFrozenCode && /\bstatic #/.test(sourceOf(value))) return [];
+  const keys = isFrozenCode ? Object.getOwnPropertyNames(value) : Object.keys(value);
+  return keys.flatMap((key) => (key.startsWith("_") || key === "prototype" ? [] : [storedIn(value, key)]));
 }
 
 /** Whether a value is a built-in object that can hold no listener. */
 const isOpaque = (value: object): boolean =>
-  isBuiltIn(value) && !isCollection(value) && !addedMethodsOf(value).some(({ holder }) => holder === value);
+  isBuiltIn(value) &&
+  !isFunction(value) &&
+  !isCollection(value) &&
+  !addedMethodsOf(value).some(({ holder }) => holder === value);
 
 type Forms = ReadonlyMap<unknown, object>;
 
@@ -71,7 +81,7 @@ const hasReadOnly = (holder: object, forms: Forms): boolean =>
 
 /** Returns a copy or a view that shows the wrappers of an object's listeners. */
 function substituteFor(holder: object, forms: Forms): object | undefined {
-  if (Object.isFrozen(holder)) return immutableCopiesOf([holder], forms).get(holder);
+  if (Object.isFrozen(holder) && !isFunction(holder)) return immutableCopiesOf([holder], forms).get(holder);
   return objectView(holder, {
     get: (_, key) => forms.get(storedIn(holder, key)) ?? Reflect.get(holder, key),
   });
@@ -99,7 +109,11 @@ export class StoredCallbacks {
     seen: Set<object> = new Set(),
   ): unknown {
     if (!isObject(value) || isProxy(value)) return value;
-    if (isFunction(value)) return this.mayWrap(value, to) ? this.wrapperOf(value, to) : value;
+    const form = this.withWrappedMembers(value, to, depth, seen);
+    return isFunction(value) && this.mayWrap(value, to) ? this.wrapperOf(value, to) : form;
+  }
+
+  private withWrappedMembers(value: object, to: Destination, depth: number, seen: Set<object>): unknown {
     if (this.copies.has(value)) return this.copies.get(value);
     if (depth === 0 || seen.has(value) || isOpaque(value)) return value;
     seen.add(value);
@@ -107,7 +121,9 @@ export class StoredCallbacks {
     const holder = tagOf(value) === "Module" ? Object.freeze({ ...value }) : value;
     const forms = new Map<unknown, object>();
     for (const member of candidatesIn(holder)) {
-      const form = this.passed(member, to, depth - 1, seen);
+      // An instance inside another may be a library's client, so only its own listeners are wrapped.
+      const isNested = !isHolder(holder) && isObject(member) && !isHolder(member);
+      const form = this.passed(member, to, isNested ? Math.min(depth - 1, 1) : depth - 1, seen);
       if (!Object.is(form, member)) forms.set(member, form as object);
     }
     if (forms.size === 0 && !isHolder(holder)) return value;
@@ -122,15 +138,11 @@ export class StoredCallbacks {
   }
 
   /**
-   * Returns the function that wraps the listeners which a fake reads from a getter. The scan runs now, because it would find each such
-   * listener in the fake once that holds the getter's object.
+   * Returns the destination of the listeners that a getter or a method returns. The scan runs now, because it would find each such
+   * listener in the fake once that holds the method's object.
    */
-  forGetters(to: Destination): (result: unknown) => unknown {
-    const isShared = this.isShared(ANY_LISTENER, to, false);
-    return (result) =>
-      isShared || !isFunction(result) || isProxy(result) || !this.needsWrapper(result)
-        ? result
-        : this.wrapperOf(result, to);
+  forResults(to: Destination): Destination {
+    return { ...to, isUnshared: to.isUnshared || !this.isShared(ANY_LISTENER, to, false) };
   }
 
   /** Returns a result with the originals in place of the wrappers, as a function expects from `emitter.listeners(...)`. */
@@ -146,21 +158,24 @@ export class StoredCallbacks {
   private wrapperOf(callback: Method, to: Destination): Method {
     this.hasWrapped = true;
     return this.host.callbacks.forWatching(callback, to, (self, given) =>
-      this.routes.invokeStored(to.name, callback, self, given),
+      this.routes.invokeStored(to, callback, self, given),
     );
   }
 
   private needsWrapper(callback: Method): boolean {
     const { callbacks } = this.host;
     const isKept = isClass(callback) || this.host.isCallback(callback) || callbacks.isBypassed(callback);
-    return callbacks.watched(callback) !== callback || (!isKept && mayUseObjects(callback));
+    return (
+      callbacks.watched(callback) !== callback ||
+      (!isKept && (mayUseObjects(callback) || mayReturnListener(callback)))
+    );
   }
 
   private mayWrap(callback: Method, to: Destination): boolean {
     const { callbacks } = this.host;
     const isWatched = callbacks.watched(callback) !== callback;
     if (!this.needsWrapper(callback)) return false;
-    const mayWrap = !this.isShared(callback, to, !isWatched && REMOVAL.test(to.name));
+    const mayWrap = to.isUnshared || !this.isShared(callback, to, !isWatched && REMOVAL.test(to.name));
     if (isWatched && !mayWrap) callbacks.noteOriginal(callback);
     return mayWrap;
   }

@@ -16,9 +16,10 @@ import {
   OBSERVER_METHODS,
   OPTIONS_DEPTH,
 } from "../shapes.ts";
+import { changedCopy, changedOnce } from "./changed-copies.ts";
 import { listenersIn } from "./listener-lists.ts";
 import type { ObjectRemedy } from "./object-remedies.ts";
-import { changedCopy, changedOnce, classNameOf } from "./relayed-objects.ts";
+import { classNameOf } from "./relayed-objects.ts";
 import { LISTENERS, listRemedy } from "./remedies.ts";
 import { type Link, type Subscriber, subscriberOf } from "./subscriber.ts";
 
@@ -36,8 +37,9 @@ export interface Giver extends Link {
 }
 
 /** Returns a value that a function gives to a fake. If the run needs relays, its callbacks, observers and other objects have them. */
-export function withRelays(given: unknown, giver: Giver, depth: number = OPTIONS_DEPTH): unknown {
+export function withRelays(value: unknown, giver: Giver, depth: number = OPTIONS_DEPTH): unknown {
   const { service, activation, services } = giver;
+  const given = services.callbacks.unwatched(value);
   function subscriber(...listeners: Method[]): Subscriber | undefined {
     for (const listener of listeners) services.strays.noteCallback(listener);
     return usesRelays(service, services) ? subscriberOf(activation, services) : undefined;

@@ -1,9 +1,7 @@
 /** The proxies that a fake gets for a function's objects and classes, if the function awaits a call of their methods. */
 
-import { hasHiddenState } from "../../../../models/system/isolation/detached-copy.ts";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
 import {
-  addedMethodsOf,
   type Collection,
   isCollection,
   isFunction,
@@ -12,57 +10,17 @@ import {
   isReadOnly,
   type Method,
   mayHideListeners,
+  membersOf,
   OPTIONS_DEPTH,
   storedIn,
   tagOf,
 } from "../shapes.ts";
 import { objectView, viewOf } from "../views.ts";
+import { changedOnce } from "./changed-copies.ts";
 
 export function classNameOf(value: object): string {
   const type = isFunction(value) ? value : storedIn(value, "constructor");
   return String(isFunction(type) ? storedIn(type, "name") : "Object");
-}
-
-/** Like `changedCopy`, but examines each holder of a graph only once. `known` has the results so far. */
-export function changedOnce(
-  holder: object,
-  known: Map<object, object>,
-  change: (member: unknown) => unknown,
-): object {
-  if (!known.has(holder)) {
-    // A cycle leads back to the unchanged holder.
-    known.set(holder, holder);
-    known.set(holder, changedCopy(holder, change));
-  }
-  return known.get(holder)!;
-}
-
-/** Returns a copy of a collection or a plain object with changed members, or the value itself if no member changes. */
-export function changedCopy(holder: object, change: (member: unknown) => unknown): object {
-  const entries: [unknown, unknown][] =
-    isCollection(holder) && !Array.isArray(holder)
-      ? [...holder.entries()]
-      : Object.entries(Object.getOwnPropertyDescriptors(holder)).map(([key, { value }]) => [key, value]);
-  const changed = entries.map(([key, member]) => [key, change(member)] as const);
-  const others = changed.filter(([, member], i) => !Object.is(member, entries[i]![1]));
-  if (others.length === 0) return holder;
-  if (!isCollection(holder))
-    return Object.setPrototypeOf({ ...holder, ...Object.fromEntries(others) }, Object.getPrototypeOf(holder));
-  const copy = Array.isArray(holder)
-    ? Object.assign([], holder, Object.fromEntries(others))
-    : Object.defineProperties(
-        holder instanceof Map ? new Map(changed) : new Set(changed.map(([, each]) => each)),
-        Object.getOwnPropertyDescriptors(holder),
-      );
-  const added = addedMethodsOf(holder);
-  // A replacement of a standard method may need state that the copy lacks, as in a `WeakMap`.
-  if (!hasHiddenState(holder) && !added.some(({ key }) => isStandardMethod(holder, key)))
-    return Object.setPrototypeOf(copy, Object.getPrototypeOf(holder));
-  // A subclass's methods can find their private state only on the original.
-  for (const { key, value, get } of added)
-    if (!(key in copy))
-      Reflect.defineProperty(copy, key, get ? { get: get.bind(holder) } : { value: value.bind(holder) });
-  return copy;
 }
 
 const isStandardMethod = (collection: Collection, key: PropertyKey): boolean =>
@@ -124,25 +82,28 @@ export class RelayedObjects {
       },
       set: (_, key, value) => {
         if (isObject(value) && !this.originals.has(value)) this.ofFake.add(value);
-        return Reflect.set(object, key, this.originalOf(value));
+        const setter = membersOf(object).find((each) => each.key === key)?.set as Method | undefined;
+        if (setter === undefined) return Reflect.set(object, key, this.originalOf(value));
+        this.relays.invoke(setter, object, [this.originalOf(value)]);
+        return true;
       },
       // A private field can be read only on the original.
-      apply: (method, self, given) =>
-        this.relays.invoke(
-          method as Method,
-          this.originalOf(self),
-          given.map((each) => this.originalOf(each)),
-        ),
-      construct: (type, given, subclass) =>
+      apply: (_, self, given) => {
+        const inputs = given.map((each) => this.originalOf(each));
+        const result = this.relays.invoke(object as Method, this.originalOf(self), inputs);
+        // A method such as `handlerFor(topic)` returns a further listener.
+        return given.includes(result) ? result : this.relayed(result, 1);
+      },
+      construct: (_, given, subclass) =>
         this.proxyOf(
           Reflect.construct(
-            type as Method,
+            object as Method,
             given.map(this.relays.receive),
-            subclass === proxy ? (type as Method) : subclass,
+            subclass === proxy ? (object as Method) : subclass,
           ),
         ),
     };
-    const proxy: object = isFunction(object) ? new Proxy(object, traps) : objectView(object, traps);
+    const proxy: object = objectView(object, traps);
     this.proxies.set(object, proxy);
     this.originals.set(proxy, object);
     return proxy;

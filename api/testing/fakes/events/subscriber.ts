@@ -25,6 +25,9 @@ import type { WakingListener } from "./remedies.ts";
 /** A function is stuck if it gets no event for this time, which outlasts every long fault. */
 const PATIENCE_NANOS: Nanos = 3 * 3600 * SECOND;
 
+/** A relay does not know the method that has stored it. */
+const ANY_FAKE = { name: "a fake", roots: [] };
+
 /** Converts the values that pass between a function and one of its services. */
 export interface Link {
   /** Returns the form in which the function gets a fake's value. */
@@ -135,7 +138,7 @@ export class Subscriber {
   private callInFake(listener: Method, self: unknown, given: unknown[]): unknown {
     const { escapes } = this.services;
     return escapes
-      ? escapes.invokeStored("a fake", listener, self, given)
+      ? escapes.invokeStored(ANY_FAKE, listener, self, given)
       : Reflect.apply(listener, self, given);
   }
 
@@ -170,7 +173,8 @@ export class Subscriber {
     remedies.hasEvents = true;
     try {
       // The result of a factory is a further listener.
-      return link.give(noticingWakeUps(run, () => services.learnt.set(wakes, [])));
+      const result = link.give(noticingWakeUps(run, () => services.learnt.set(wakes, [])));
+      return services.escapes ? services.escapes.returned(result, inputs, ANY_FAKE) : result;
     } catch (error) {
       if (isBug(error)) runningScope()?.fail(error);
       throw error;

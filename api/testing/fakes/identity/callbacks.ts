@@ -28,6 +28,8 @@ export interface Passer {
 
 /** The synchronous method or the property that gets a callback. */
 export interface Destination {
+  /** Whether a scan has shown that only stand-ins lead to the fake, so that no code can find a wrapper there. */
+  readonly isUnshared?: boolean;
   readonly name: string;
   /** The method and its object, from which a scan can find the stored callback. */
   readonly roots: readonly unknown[];

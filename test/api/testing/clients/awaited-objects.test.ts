@@ -67,8 +67,15 @@ const examples = [
   "frozen observer",
   "router with a private field",
   "router with compiled private state",
+  "router with a default",
   "chain of hooks",
+  "first of private hooks",
+  "subclass of Promise",
+  "returned listener",
+  "setter",
+  "frozen class",
 ].map((object) => [{ object, handover: "method", trigger: "timer", hasOtherListeners: true }, true]);
+examples.push([{ object: "getter of a private router", handover: "operation", trigger: "timer" }, true]);
 
 test("a search finds exactly the double charges after such an event", { timeout: 0 }, () =>
   fc.assert(
@@ -122,7 +129,7 @@ test("a search finds exactly the double charges after such an event", { timeout:
       } else await search;
       expect(console.warn.mock.calls.join()).not.toMatch(/gets no faults/);
     }),
-    { seed: 1, numRuns: Number(process.env.OBJECT_RUNS ?? 60), examples },
+    { seed: 1, numRuns: Number(process.env.OBJECT_RUNS ?? 56) + examples.length, examples },
   ),
 );
 

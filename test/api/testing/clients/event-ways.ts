@@ -187,6 +187,29 @@ class Hooks extends Array {
   }
 }
 
+class PrivateHooks extends Array {
+  #calls = 0;
+  get head() {
+    return this[this.#calls];
+  }
+  first() {
+    return this[this.#calls];
+  }
+  receive(event) {
+    for (const hook of this.slice(this.#calls)) hook(event);
+  }
+}
+
+class DefaultingRouter extends Map {
+  get(topic) {
+    return super.get(topic) ?? super.get("*");
+  }
+}
+
+const withFrozenPrototype = (type) => Object.freeze(type.prototype).constructor;
+const inField = (inner) => Object.assign(new (class App {})(), { inner });
+const receiveInner = ({ inner }, event) => inner.receive(event);
+
 /** Each makes a function's object or class for a listener, and has the code with which a fake passes an event to it. */
 export const OBJECTS = {
   method: [instance(receiver), receive],
@@ -259,7 +282,86 @@ export const OBJECTS = {
   router: [(listener) => new Router().set("jobs", listener), receive],
   "router with a private field": [(listener) => new PrivateRouter().set("jobs", listener), receive],
   "router with compiled private state": [(listener) => new CountingRouter().set("jobs", listener), receive],
+  "router with a default": [
+    (listener) => new DefaultingRouter().set("*", listener),
+    (router, event) => router.get("jobs")(event),
+  ],
+  "getter of a private router": [
+    (listener) =>
+      new (class extends PrivateRouter {
+        get receive() {
+          return this.get();
+        }
+      })().set("jobs", listener),
+    receive,
+  ],
   "chain of hooks": [(listener) => Hooks.of(listener), receive],
+  "private chain of hooks": [(listener) => PrivateHooks.of(listener), receive],
+  "first of private hooks": [(listener) => PrivateHooks.of(listener), (hooks, event) => hooks.first()(event)],
+  "head of private hooks": [(listener) => PrivateHooks.of(listener), (hooks, event) => hooks.head(event)],
+  "subclass of Promise": [(listener) => new (receiver(listener, Promise))(() => {}), receive],
+  "field of a promise": [(listener) => Object.assign(Promise.resolve(), { receive: listener }), receive],
+  "instance in an instance": [(listener) => inField(new (receiver(listener))()), receiveInner],
+  "instance in a list of an instance": [
+    (listener) => inField([inField(new (receiver(listener))())]),
+    ({ inner }, event) => receiveInner(inner[0], event),
+  ],
+  "field of an inner instance": [
+    (listener) => inField(Object.assign(new (class {})(), { receive: (event) => listener(event) })),
+    receiveInner,
+  ],
+  "rest parameter": [(listener) => Object.create({ receive: (...given) => listener(...given) }), receive],
+  "default parameter": [(listener) => Object.create({ receive: (event = {}) => listener(event) }), receive],
+  setter: [
+    instance(
+      (listener) =>
+        class {
+          set job(event) {
+            listener(event);
+          }
+        },
+    ),
+    (object, event) => void (object.job = event),
+  ],
+  "returned listener": [
+    (listener) => Object.create({ handlerFor: () => listener }),
+    (object, event) => object.handlerFor("jobs")(event),
+  ],
+  "returned instance": [
+    (listener) => Object.create({ open: () => new (receiver(listener))() }),
+    (object, event) => object.open().receive(event),
+  ],
+  "compiled private field": [
+    instance((listener) => {
+      const listeners = new WeakMap();
+      return class {
+        constructor() {
+          listeners.set(this, listener);
+        }
+        receive(event) {
+          return listeners.get(this)(event);
+        }
+      };
+    }),
+    receive,
+  ],
+  "frozen prototype": [(listener) => new (withFrozenPrototype(receiver(listener)))(), receive],
+  "frozen class": [
+    (listener) =>
+      Object.freeze(
+        class {
+          id = 1;
+          static receive(event) {
+            return listener(event);
+          }
+        },
+      ),
+    receive,
+  ],
+  "static options": [
+    (listener) => Object.assign(class {}, { inner: { receive: (event) => listener(event) } }),
+    receiveInner,
+  ],
   ...Object.fromEntries(
     Object.entries({
       get: (router) => router.get(),

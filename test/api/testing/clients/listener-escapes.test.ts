@@ -153,7 +153,34 @@ const HOLDERS = {
   ],
 };
 
-const OBJECT_WAYS = Object.entries(OBJECTS)
+class Registry {
+  #all;
+  constructor(...all) {
+    this.#all = all;
+  }
+  each(visit) {
+    this.#all.forEach(visit);
+  }
+}
+
+/** The fake must ask each of these for its listener. */
+const PROVIDERS = {
+  visitor: [
+    (listener) => new Registry(listener),
+    (registry, message) => registry.each((each) => each(message)),
+  ],
+  "factory of a listener": [(listener) => () => listener, (factory, message) => factory()(message)],
+  "factory of an instance": [
+    (listener) => () => new Consumer(listener),
+    (factory, message) => factory().consume(message),
+  ],
+  "factory of an observer": [
+    (listener) => () => ({ receive: (message) => listener(message) }),
+    (factory, message) => factory().receive(message),
+  ],
+};
+
+const OBJECT_WAYS = Object.entries({ ...OBJECTS, ...PROVIDERS })
   .flatMap(([object, [objectFor, pass]]) =>
     Object.entries(HANDOVERS).map(([handover, [membersFor, give]]) => [
       `${object} by ${handover}`,
@@ -170,9 +197,7 @@ const OBJECT_WAYS = Object.entries(OBJECTS)
   // An operation copies these objects, so their listeners are its callbacks, which have another warning.
   .filter(
     ([name]) =>
-      !/^(emitter|nested field|router|router with compiled private state|read-only option|symbol) by operation/.test(
-        name,
-      ),
+      !/^(emitter|nested field|router|router with a default|read-only option|symbol) by operation/.test(name),
   );
 
 /** Each has the members with which a fake offers the events of `source`, and the code with which a function subscribes. */
@@ -314,13 +339,16 @@ const programs = fc.record({
   shape: keyOf(SHAPES),
   use: fc.constantFrom("ack", "ack", "text", "own message"),
   fakeAcks: fc.boolean(),
-  awaitsEvent: fc.boolean(),
+  awaitsEvent: fc.constantFrom(undefined, undefined, "listener", "map"),
 });
 
 /** Sampling alone would omit some of the many objects. */
-const examples = OBJECT_WAYS.map((way) => [
-  { way, listener: "async", trigger: "timer", shape: "class", use: "ack" },
-]);
+const examples = OBJECT_WAYS.flatMap((way) =>
+  // With relays, a fake gets a copy of a collection.
+  (/router|hooks|factory/.test(way[0]) ? [undefined, "map"] : [undefined]).map((awaitsEvent) => [
+    { way, listener: "async", trigger: "timer", shape: "class", use: "ack", awaitsEvent },
+  ]),
+);
 
 test("a warning names exactly those calls of a listener that reach a fake directly", { timeout: 0 }, () =>
   fc.assert(
@@ -342,7 +370,7 @@ test("a warning names exactly those calls of a listener that reach a fake direct
         return {
           ...membersFor(source),
           async ping() {},
-          onReady: (listener) => void source.once("ready", listener),
+          onReady: (listener) => void source.once("ready", listener.get?.("ready") ?? listener),
           start: async () => void setTimeout(() => source.emit("ready"), 5),
           publish,
           deliver: () => void deliver(),
@@ -359,7 +387,8 @@ test("a warning names exactly those calls of a listener that reach a fake direct
       async function consume() {
         const kept = [];
         // A function that awaits an event gets relays for all its listeners.
-        if (awaitsEvent) await Promise.all([new Promise((resolve) => bus.onReady(resolve)), bus.start()]);
+        const onReady = (ready) => bus.onReady(awaitsEvent === "map" ? new Map([["ready", ready]]) : ready);
+        if (awaitsEvent) await Promise.all([new Promise(onReady), bus.start()]);
         await subscribe(bus, LISTENERS[listener](useMessage, kept));
         await bus.ping();
         await inFunction?.(bus);

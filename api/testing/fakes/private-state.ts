@@ -1,0 +1,65 @@
+/**
+ * For older runtimes, a compiler keeps private fields in a `WeakMap`, where a copy of their object finds nothing. The methods that use
+ * such fields therefore run on the original.
+ */
+
+import { sourceOf } from "./identity/method-source.ts";
+import { isFunction, isObject, type Method, membersOf } from "./shapes.ts";
+
+/** Matches `states.get(this)`, and the helpers of TypeScript, Babel, SWC and esbuild. */
+const STATE_LOOKUP =
+  /\.(get|has)\(this\)|(?<!\b_|Reflect)\.set\(this,|(private_?(field|method|get|set|in|wrapper)|ClassBrand)\w*\)?\(([\w$]+, ?)?this[,)]/i;
+
+/** Marks the members that `delegate` has defined. Unlike a `WeakSet`, a property also shows through a proxy. */
+const DELEGATES = Symbol("delegates");
+
+const originals = new WeakMap<object, object>();
+const keysByPrototype = new WeakMap<object, PropertyKey[]>();
+
+/** Returns the object on which some of a copy's methods run, or undefined for any other value. */
+export const delegateOf = (copy: unknown): object | undefined => originals.get(copy as object);
+
+export const isDelegating = (method: Method): boolean => Object.hasOwn(method, DELEGATES);
+
+/** Lists the methods and accessors of an object's class that look up its private state. */
+export function statefulKeysOf(value: object): PropertyKey[] {
+  const prototype: object | null = Object.getPrototypeOf(value);
+  if (prototype === null) return [];
+  if (!keysByPrototype.has(prototype)) {
+    const stateful = membersOf(prototype).filter(({ value, get, set }) =>
+      [value, get, set].some((code) => isFunction(code) && STATE_LOOKUP.test(sourceOf(code))),
+    );
+    keysByPrototype.set(
+      prototype,
+      stateful.map(({ key }) => key),
+    );
+  }
+  return keysByPrototype.get(prototype)!;
+}
+
+/** Makes some members of a copy act on its original. `shown` converts their results. */
+export function delegate(
+  copy: object,
+  original: object,
+  keys: readonly PropertyKey[],
+  shown: (result: unknown) => unknown = (result) => (result === original ? copy : result),
+): void {
+  originals.set(copy, original);
+  for (const key of keys.filter((each) => !Object.hasOwn(copy, each))) {
+    const read = (): unknown => Reflect.get(original, key);
+    const call: Method = (...given) => shown(Reflect.apply(read() as Method, original, given));
+    const isMethod = isFunction(membersOf(original).find((each) => each.key === key)?.value);
+    const member = isMethod
+      ? { value: Object.assign(call, { [DELEGATES]: true }), writable: true }
+      : { get: () => shown(read()), set: (value: unknown) => Reflect.set(original, key, value) };
+    Reflect.defineProperty(copy, key, { ...member, configurable: true });
+  }
+}
+
+/** Call it with the objects of an argument or a result and their copies. */
+export function keepPrivateState(copies: ReadonlyMap<unknown, unknown>): void {
+  for (const [original, copy] of copies) {
+    const keys = isObject(original) && isObject(copy) && copy !== original ? statefulKeysOf(original) : [];
+    if (keys.length > 0) delegate(copy as object, delegateOf(original) ?? (original as object), keys);
+  }
+}
