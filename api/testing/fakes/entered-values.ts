@@ -14,7 +14,7 @@ import type { Method } from "./shapes.ts";
 /** The start of an operation, a call of `enterWith` or `disable`, or the start or the end of an `AsyncLocalStorage.run`. */
 export interface Step<Call> {
   readonly previous: Step<Call> | undefined;
-  /** The storages that the step has changed. For an operation, these are known once its method has run. */
+  /** The `AsyncLocalStorage` objects that have another value after this step. An operation's list is empty until its method has run. */
   storages: readonly object[];
   /** For the end of a `run`, the step before its start, whose value the storage has again. */
   readonly restores?: Step<Call> | undefined;
@@ -116,7 +116,7 @@ export class EnteredValues<Call> {
     this.latest.disable();
   }
 
-  /** Only a function's change can decide which code gets the value of a method. */
+  /** Whether a change of a storage needs a step. It does if the storage is the user's, and a function or its operation makes the change. */
   private isFollowed(storage: object): boolean {
     return isStorageOfUser(storage) && (runningActivation() ?? this.latest.getStore()) !== undefined;
   }

@@ -162,8 +162,10 @@ function isOfPlatform(prototype: object, tag: string): boolean {
 /** Lists the methods that subclasses and fields add to a built-in object, as in `class Router extends Map`. */
 export function addedMethodsOf(value: object): Member[] {
   const tag = tagOf(value);
-  // The methods that bokisim adds to its own promises are not the user's, nor are those of an object without a class, such as `console`.
-  if (value instanceof WatchedPromise || !isFunction(Reflect.get(globalThis, tag))) return [];
+  // An operation returns this subclass of `Promise`, whose `then` is bokisim's code and not a listener.
+  if (value instanceof WatchedPromise) return [];
+  // An object such as `console` has no class, and keeps the platform's methods in its own fields.
+  if (!isFunction(Reflect.get(globalThis, tag))) return [];
   // A list may have a great many keys.
   const keys = Array.isArray(value) || ArrayBuffer.isView(value) ? [] : Object.keys(value);
   const members = keys.map((key) => memberOf(value, key));

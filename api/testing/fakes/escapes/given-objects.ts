@@ -22,7 +22,7 @@ import {
   OBSERVER_METHODS,
   storedIn,
 } from "../shapes.ts";
-import { isVisitor, mayReturnListener, usesOf } from "./callback-source.ts";
+import { isVisitor, mayReturnListener, mayUseObjects } from "./callback-source.ts";
 import { type EscapedObjects, type Host, isOfNode, type Side } from "./escaped-objects.ts";
 import type { StoredCallbacks } from "./stored-callbacks.ts";
 
@@ -36,7 +36,7 @@ export interface Invocation {
   /** Whether the callback may be a method such as `on`, which stores a fake's function or proxy and later compares it. */
   readonly mayStore?: boolean;
   /** The fake that has got the callback, if it may also call a listener which that callback returns. */
-  readonly to?: Destination;
+  readonly to?: Destination | undefined;
   /** Runs the callback with other arguments. */
   readonly call?: (inputs: unknown[]) => unknown;
 }
@@ -45,7 +45,7 @@ export interface Invocation {
 interface Routes {
   readonly objects: EscapedObjects;
   invoke(invocation: Invocation): unknown;
-  returned(result: unknown, inputs: readonly unknown[], to: Destination): unknown;
+  returned(call: () => unknown, invocation: Pick<Invocation, "self" | "given" | "to">): unknown;
 }
 
 /** Whether a method's name suggests that a fake calls it for an event. */
@@ -83,9 +83,8 @@ function instancesIn(instance: object): object[] {
 export class GivenObjects {
   /** For the prototype of each class that a function has given to a fake, the fields that hold the arguments of its constructor. */
   private readonly classes = new WeakMap<object, readonly string[]>();
-  private readonly watched = new WeakSet<object>();
-  /** The instances that a fake has got only inside others. They may belong to a library, whose own calls must not look like a fake's. */
-  private readonly nested = new WeakSet<object>();
+  /** For each object, whether fakes have got it only inside others. It may then be a library's, whose calls must not count as a fake's. */
+  private readonly isNested = new WeakMap<object, boolean>();
   private readonly host: Host;
   private readonly routes: Routes;
   private readonly callbacks: StoredCallbacks;
@@ -98,9 +97,8 @@ export class GivenObjects {
 
   watch(given: unknown, to: Destination, reason: string, depth: number = NESTING): void {
     if (!isObject(given) || isProxy(given)) return;
-    if (depth < NESTING && !this.watched.has(given)) this.nested.add(given);
-    else if (depth === NESTING) this.nested.delete(given);
-    this.watched.add(given);
+    const isNew = !this.isNested.has(given);
+    if (isNew || depth === NESTING) this.isNested.set(given, depth < NESTING);
     if (isFunction(given) && isClass(given)) {
       if (this.classes.has(given.prototype) || isOfNode(given.prototype)) return;
       this.classes.set(given.prototype, parameterFieldsOf(given));
@@ -111,7 +109,9 @@ export class GivenObjects {
     } else if (this.routes.objects.isOwn(given)) {
       this.watchMembers(given, to, reason);
       this.watchEmitter(given, reason);
-      for (const each of depth > 0 ? instancesIn(given) : []) this.watch(each, to, reason, depth - 1);
+      // Later, the fake may have stored its own objects in the fields.
+      for (const each of isNew && depth > 0 ? instancesIn(given) : [])
+        this.watch(each, to, reason, depth - 1);
     }
   }
 
@@ -125,10 +125,8 @@ export class GivenObjects {
       const mayStore = !isAsync(method) && !isHandlerName(key);
       // `StoredCallbacks` has examined the fields, which a fake may compare.
       const isField = holder === given && !this.classes.has(given) && !isFunction(given);
-      const mayGetObjects =
-        method.length > 0 || usesOf(method)(0) || Boolean(this.classes.get(given)?.length);
-      if (kind === "value" && mayStore && (isField || !(mayGetObjects || mayReturnListener(method))))
-        continue;
+      const mayGetObjects = method.length > 0 || mayUseObjects(method) || mayReturnListener(method);
+      if (kind === "value" && mayStore && (isField || !mayGetObjects)) continue;
       const ofResult =
         kind === "get" || mayReturnListener(method) || isVisitor(method, 0)
           ? this.callbacks.forResults(to)
@@ -138,8 +136,10 @@ export class GivenObjects {
         const owner = isField || self === undefined ? given : self;
         if (!this.isCalledByFake(owner, reason)) return Reflect.apply(callback, self, inputs);
         if (kind === "get") {
-          const result = Reflect.apply(callback, self, inputs);
-          return this.routes.objects.isInFake ? this.routes.returned(result, [], ofResult) : result;
+          const read = (): unknown => Reflect.apply(callback, self, inputs);
+          return this.routes.objects.isInFake
+            ? this.routes.returned(read, { self, given: [], to: ofResult })
+            : read();
         }
         return this.routes.invoke({
           callback,
@@ -176,7 +176,7 @@ export class GivenObjects {
   private isCalledByFake(self: unknown, reason: string): boolean {
     const { objects } = this.routes;
     if (!isObject(self) || isProxy(self) || objects.isInFunction) return false;
-    if (this.nested.has(self) && !objects.isInFake) return false;
+    if (this.isNested.get(self) && !objects.isInFake) return false;
     const fields = objects.isOwn(self) ? undefined : this.classes.get(Object.getPrototypeOf(self));
     if (fields !== undefined) objects.noteOwn(self);
     const hidden = new Map(fields?.some((key) => key.startsWith("#")) ? internalsOf(self).others : []);

@@ -11,6 +11,7 @@ import { hasErrorParameter } from "../node-callbacks.ts";
 import { delegateOf } from "../private-state.ts";
 import {
   childrenOf,
+  fieldsOf,
   isAsync,
   isBuiltIn,
   isClass,
@@ -23,7 +24,14 @@ import {
   recordedBy,
   tagOf,
 } from "../shapes.ts";
-import { fieldsUsedBy, isContinuation, isVisitor, type Position, usesOf } from "./callback-source.ts";
+import {
+  fieldsUsedBy,
+  isContinuation,
+  isVisitor,
+  mayReturnListener,
+  type Position,
+  usesOf,
+} from "./callback-source.ts";
 import { EscapedObjects, isContainer, type Host as ObjectsHost, unwrapped } from "./escaped-objects.ts";
 import { GivenObjects, type Invocation } from "./given-objects.ts";
 import { HOLDERS_MAX } from "./shared-holders.ts";
@@ -272,12 +280,13 @@ export class Escapes {
     if (!this.uses.has(callback)) this.uses.set(callback, usesOf(callback));
     const uses = this.uses.get(callback)!;
     if (uses("this")) objects.watch(self, reason);
+    const isFactory = to !== undefined && mayReturnListener(callback);
     const inputs = given.map((each, index) => {
       // A draft must be equal to the same draft from another callback.
       if (!isObject(each) || (!isProxy(each) && !uses(index))) return each;
-      if (side === "argument" && isFunction(each) && isContinuation(callback, index)) return each;
-      if (to && side === "argument" && isFunction(each) && isVisitor(callback, index))
-        return this.visitorOf(each, to);
+      if (isFunction(each) && (side === "argument" || isFactory) && isContinuation(callback, index))
+        return this.asFake(each);
+      if (isFunction(each) && side === "argument" && isVisitor(callback, index)) return this.asFake(each, to);
       if (mayStore && (isFunction(each) || isProxy(each)) && !callsParameter(callback)) return each;
       if (needsProxy(each, callback))
         return objects.observed(each, (!isProxy(each) && (each as Method).name) || "an argument", reason);
@@ -287,32 +296,39 @@ export class Escapes {
     // A library's calls for a listener get no warning of their own, so the fake's method must keep its warning about their work.
     const asCallback = (code: () => unknown): unknown =>
       host.watcher.inCallback(objects.isComplete && side === "function", () => objects.on(side, code));
-    const result = asCallback(() => run(inputs));
+    const result = this.returned(() => unwrapped(asCallback(() => run(inputs))), { self, given, to });
     // The code of a generator runs only when the fake advances it.
     if (isObject(result) && !isProxy(result) && /^(Async)?Generator$/.test(tagOf(result)))
       for (const key of ["next", "throw", "return"])
         host.watcher.replacements.override(result, key, asCallback);
-    return to ? this.returned(unwrapped(result), given, to) : unwrapped(result);
+    return result;
   }
 
-  /** Wraps a fake's function that gets a function's listeners one by one. */
-  private visitorOf(visit: Method, to: Destination): Method {
-    return new Proxy(visit, {
-      apply: (_, self, [listener, ...rest]) => {
-        const inputs = [this.returned(listener, [], to), ...rest];
-        return this.objects.on("fake", () => Reflect.apply(visit, self, inputs));
+  /** Wraps a fake's function whose code is not a listener's, although that listener calls it. With `to`, it gets further listeners. */
+  private asFake(code: Method, to?: Destination): Method {
+    return new Proxy(code, {
+      apply: (_, self, given) => {
+        const inputs = given.map((each, i) =>
+          i === 0 ? this.returned(() => each, { self, given: [], to }) : each,
+        );
+        return this.objects.on("fake", () => Reflect.apply(code, self, inputs));
       },
     });
   }
 
-  /** Returns the form in which a fake gets a callback's result. A factory returns its function's own code, which the fake calls later. */
-  returned(result: unknown, inputs: readonly unknown[], to: Destination): unknown {
-    if (!isObject(result) || isProxy(result) || inputs.includes(result) || this.objects.hasEscaped(result))
-      return result;
-    const hasCode =
-      isFunction(result) ||
-      mayHideListeners(result) ||
-      (isHolder(result) && childrenOf(result).some(isFunction));
+  /** Makes a fake's call of a function's code, and watches the listeners in the result, as in that of a factory. */
+  returned(call: () => unknown, { self, given, to }: Pick<Invocation, "self" | "given" | "to">): unknown {
+    if (to === undefined) return call();
+    const { objects } = this;
+    // The fake may have stored these in the function's object.
+    const foreign = objects.isOwn(self)
+      ? fieldsOf(self as object).filter((each) => !objects.isOwn(each))
+      : [];
+    const result = call();
+    if (!isObject(result) || isProxy(result) || given.includes(result)) return result;
+    if (isFunction(result)) return this.stored(result, to);
+    if (objects.hasEscaped(result) || foreign.includes(result)) return result;
+    const hasCode = mayHideListeners(result) || (isHolder(result) && childrenOf(result).some(isFunction));
     return hasCode ? this.stored(result, to) : result;
   }
 }

@@ -99,6 +99,12 @@ export class CallbackResults {
     if ((call.isMisused && result !== undefined) || isDeliberate(call.callback, result)) this.learn(call);
   }
 
+  /** A fake that ignores the promise would miss the error, which it may want to catch. */
+  noteThrow(promise: Promise<unknown>): void {
+    this.learn(this.calls.get(promise)!);
+    this.calls.delete(promise);
+  }
+
   /** Notices a promise that the fake passes on to a listener as if it were a callback's result. */
   noteArguments(given: readonly unknown[]): void {
     for (const each of this.calls.size > 0 ? given.filter(isObject) : []) {

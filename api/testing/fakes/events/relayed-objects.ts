@@ -91,8 +91,8 @@ export class RelayedObjects {
       apply: (_, self, given) => {
         const inputs = given.map((each) => this.originalOf(each));
         const result = this.relays.invoke(object as Method, this.originalOf(self), inputs);
-        // A method such as `handlerFor(topic)` returns a further listener.
-        return given.includes(result) ? result : this.relayed(result, 1);
+        // A method such as `handlerFor(topic)` returns a further listener. An instance may be data, and `structuredClone` rejects a proxy.
+        return isFunction(result) && !given.includes(result) ? this.relayed(result) : result;
       },
       construct: (_, given, subclass) =>
         this.proxyOf(

@@ -173,8 +173,10 @@ export class Subscriber {
     remedies.hasEvents = true;
     try {
       // The result of a factory is a further listener.
-      const result = link.give(noticingWakeUps(run, () => services.learnt.set(wakes, [])));
-      return services.escapes ? services.escapes.returned(result, inputs, ANY_FAKE) : result;
+      const answer = (): unknown => link.give(noticingWakeUps(run, () => services.learnt.set(wakes, [])));
+      return services.escapes
+        ? services.escapes.returned(answer, { self, given: inputs, to: ANY_FAKE })
+        : answer();
     } catch (error) {
       if (isBug(error)) runningScope()?.fail(error);
       throw error;
@@ -197,9 +199,14 @@ export class Subscriber {
     const { results, deliveries } = services.remedies;
     function runAndNote(): unknown {
       let hasWoken = false;
-      const value = noticingWakeUps(run, () => void (hasWoken = true));
-      results.noteReturn(delivery, value, hasWoken);
-      return value;
+      try {
+        const value = noticingWakeUps(run, () => void (hasWoken = true));
+        results.noteReturn(delivery, value, hasWoken);
+        return value;
+      } catch (error) {
+        if (!hasWoken && !isBug(error)) results.noteThrow(delivery);
+        throw error;
+      }
     }
     const result = services.callbackResult((resolve, reject) => {
       function close(): void {

@@ -168,6 +168,10 @@ const PROGRAMS = {
     },
     async (give) => (await give(new Waiter())).event,
   ],
+  "a result that the fake clones": [
+    (waiter) => waiter.receive(structuredClone(waiter.parse())),
+    async (give) => (await give(Object.assign(new Waiter(), { parse: () => new Entity() }))).event,
+  ],
   "objects of two classes": [
     (waiter) => waiter.receive(waiter.constructor.name),
     async (give) => [

@@ -231,6 +231,26 @@ test("a filter that starts an operation runs in its function", async () => {
   expect(bus.charges).toEqual([2]);
 });
 
+test("a fake can catch the error of a stored validator", async () => {
+  const bus = external("bus", () => ({
+    async wait(validate, done) {
+      function errorOf(amount) {
+        try {
+          validate(amount);
+        } catch (error) {
+          return error.message;
+        }
+      }
+      setTimeout(() => done(String([1, -1].map(errorOf))), 5);
+    },
+  }));
+  function validate(amount) {
+    if (amount < 0) throw new Error("negative");
+  }
+  const f = () => new Promise((done, reject) => bus.wait(validate, done).catch(reject));
+  expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toBe(",negative");
+});
+
 test("a fake cannot hide the bug of a filter", async () => {
   const bus = external("bus", () => ({
     async wait(test, done) {

@@ -327,10 +327,6 @@ export const OBJECTS = {
     (listener) => Object.create({ handlerFor: () => listener }),
     (object, event) => object.handlerFor("jobs")(event),
   ],
-  "returned instance": [
-    (listener) => Object.create({ open: () => new (receiver(listener))() }),
-    (object, event) => object.open().receive(event),
-  ],
   "compiled private field": [
     instance((listener) => {
       const listeners = new WeakMap();

@@ -165,6 +165,10 @@ class Registry {
 
 /** The fake must ask each of these for its listener. */
 const PROVIDERS = {
+  "returned instance": [
+    (listener) => Object.create({ open: () => new Consumer(listener) }),
+    (object, message) => object.open().consume(message),
+  ],
   visitor: [
     (listener) => new Registry(listener),
     (registry, message) => registry.each((each) => each(message)),
@@ -886,6 +890,76 @@ test.each([
   });
   const f = () => http.get(http.use(middleware));
   await checkEveryFault({ f }, async (cluster) => expect(await cluster.call("f")).toBe(200), TWO_RUNS);
+  expect(warnings()).toEqual([]);
+});
+
+class Sender {
+  async send(message) {
+    await message.ack();
+  }
+}
+
+const ackFor = async (message) => await message.ack();
+const inObject = (members) => () => Object.create(members);
+
+/** Each has a function's object, and a fake's code that acknowledges a message itself. */
+test.each([
+  [
+    "a curried middleware",
+    () => (next) => (message) => next(message),
+    (use, message) => use(ackFor)(message),
+  ],
+  ["a middleware", () => (message, next) => next(message), (use, message) => use(message, ackFor)],
+  [
+    "a returned argument",
+    () => (message) => ({ message, done() {} }),
+    (use, message) => use(message).message.ack(),
+  ],
+  [
+    "the fake's object behind a getter",
+    inObject({
+      get sender() {
+        return this.stored;
+      },
+    }),
+    (object, message) => Object.assign(object, { stored: new Sender() }).sender.send(message),
+  ],
+  [
+    "the fake's object behind a method",
+    inObject({
+      sender() {
+        return this.stored;
+      },
+    }),
+    (object, message) => Object.assign(object, { stored: new Sender() }).sender().send(message),
+  ],
+  [
+    "the fake's object in a field",
+    inObject({ close() {} }),
+    (object, message) => (object.sender ??= new Sender()).send(message),
+  ],
+  [
+    "a handler's own helper",
+    () =>
+      new (class {
+        sender = new Sender();
+        tick() {
+          this.sender.send(new Message(() => {}));
+        }
+      })(),
+    (handler) => handler.tick(),
+  ],
+])("%s causes no warning", async (_, objectFor, pass) => {
+  const bus = external("bus", () => ({
+    use(object) {
+      this.publish = async () => void (await pass(object, new Message(() => {})));
+    },
+  }));
+  async function f() {
+    const object = objectFor();
+    for (const _ of [1, 2]) await (bus.use(object) ?? bus.publish());
+  }
+  await checkEveryFault({ f }, (cluster) => cluster.call("f"), TWO_RUNS);
   expect(warnings()).toEqual([]);
 });
 
