@@ -4,6 +4,7 @@
  */
 
 import { sourceOf } from "./identity/method-source.ts";
+import { unreplaced } from "./replacements.ts";
 import { isFunction, isObject, type Method, membersOf } from "./shapes.ts";
 
 /** Matches `states.get(this)`, and the helpers of TypeScript, Babel, SWC and esbuild. */
@@ -27,7 +28,7 @@ export function statefulKeysOf(value: object): PropertyKey[] {
   if (prototype === null) return [];
   if (!keysByPrototype.has(prototype)) {
     const stateful = membersOf(prototype).filter(({ value, get, set }) =>
-      [value, get, set].some((code) => isFunction(code) && STATE_LOOKUP.test(sourceOf(code))),
+      [value, get, set].some((code) => isFunction(code) && STATE_LOOKUP.test(sourceOf(unreplaced(code)))),
     );
     keysByPrototype.set(
       prototype,

@@ -2,12 +2,19 @@
 
 import { isFunction, type Method, shadows } from "./shapes.ts";
 
+const replaced = new WeakMap<Method, Method>();
+
+/** Returns a class's own method, whose source a replacement hides. */
+export const unreplaced = (method: Method): Method =>
+  replaced.has(method) ? unreplaced(replaced.get(method)!) : method;
+
 export class Replacements {
   private readonly restorers: (() => void)[] = [];
 
   /** Returns false if the member cannot be changed. */
   replace(holder: object, key: PropertyKey, field: "value" | "get" | "set", wrapped: Method): boolean {
     const member = Reflect.getOwnPropertyDescriptor(holder, key)!;
+    if (member[field] !== wrapped) replaced.set(wrapped, member[field]);
     this.restorers.push(() => {
       if (Reflect.getOwnPropertyDescriptor(holder, key)?.[field] === wrapped)
         Reflect.defineProperty(holder, key, member);

@@ -63,6 +63,8 @@ function parameterFieldsOf(type: unknown): string[] {
   return [...fields, ...parameterFieldsOf(Object.getPrototypeOf(type))];
 }
 
+const KINDS = ["value", "get", "set"] as const;
+
 /** A fake may call `app.orders.created.handle(...)` on a function's `app`. */
 const NESTING = 2;
 
@@ -117,10 +119,15 @@ export class GivenObjects {
 
   private watchMembers(given: object, to: Destination, reason: string): void {
     const members = isBuiltIn(given) && !isFunction(given) ? addedMethodsOf(given) : membersOf(given);
-    for (const { holder, key, ...member } of members) {
-      const kind = member.get ? "get" : member.set ? "set" : "value";
-      const method: unknown = member[kind];
-      if (!isFunction(method) || isProxy(method) || isClass(method)) continue;
+    const slots = members.flatMap((each) =>
+      KINDS.filter((kind) => isFunction(each[kind])).map((kind) => ({
+        ...each,
+        kind,
+        method: each[kind] as Method,
+      })),
+    );
+    for (const { holder, key, kind, method } of slots) {
+      if (isProxy(method) || isClass(method)) continue;
       if (this.host.isCallback(method) || isOfNode(holder) || holder === Function.prototype) continue;
       const mayStore = !isAsync(method) && !isHandlerName(key);
       // `StoredCallbacks` has examined the fields, which a fake may compare.

@@ -3,6 +3,7 @@
 import { hasHiddenState } from "../../../../models/system/isolation/detached-copy.ts";
 import { sourceOf } from "../identity/method-source.ts";
 import { delegate, statefulKeysOf } from "../private-state.ts";
+import { unreplaced } from "../replacements.ts";
 import { addedMethodsOf, type Collection, isCollection, isFunction } from "../shapes.ts";
 
 type Change = (member: unknown) => unknown;
@@ -52,5 +53,5 @@ const hasPrivateState = (collection: Collection): boolean =>
   hasHiddenState(collection) ||
   statefulKeysOf(collection).length > 0 ||
   addedMethodsOf(collection).some(({ value, get }) =>
-    /(?<![\w$.])[\w$]+\(this[,)]/.test(sourceOf(value ?? get)),
+    /(?<![\w$.])[\w$]+\(this[,)]/.test(sourceOf(unreplaced(value ?? get))),
   );

@@ -316,6 +316,9 @@ export const OBJECTS = {
     instance(
       (listener) =>
         class {
+          get job() {
+            return null;
+          }
           set job(event) {
             listener(event);
           }

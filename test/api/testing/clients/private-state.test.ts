@@ -65,7 +65,7 @@ const USES = {
 };
 
 const keyOf = (object) => fc.constantFrom(...Object.keys(object));
-const routes = fc.constantFrom("argument", "result", "there and back", "back and there");
+const routes = fc.constantFrom("argument", "result", "there and back", "back and there", "after a read");
 
 test("a compiled private field has the value that it has in plain Node.js", { timeout: 0 }, () =>
   fc.assert(
@@ -78,6 +78,7 @@ test("a compiled private field has the value that it has in plain Node.js", { ti
         const [Money, [put, take]] = [moneyOf(COMPILERS[compiler]), PLACES[place]];
         const [make, read] = [() => put(new Money(5)), (given) => USES[use](take(given))];
         const create = () => ({
+          sample: make(),
           make: async () => make(),
           read: async (given) => read(given),
           echo: async (given) => given,
@@ -85,6 +86,7 @@ test("a compiled private field has the value that it has in plain Node.js", { ti
         async function run(bank) {
           if (route === "argument") return bank.read(make());
           if (route === "back and there") return bank.read(await bank.make());
+          if (route === "after a read") return bank.sample && bank.read(make());
           return read(await (route === "result" ? bank.make() : bank.echo(make())));
         }
         const [expected, bank] = [await run(create()), external("bank", create)];
