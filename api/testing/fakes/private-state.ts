@@ -46,7 +46,8 @@ export function delegate(
   shown: (result: unknown) => unknown = (result) => (result === original ? copy : result),
 ): void {
   originals.set(copy, original);
-  for (const key of keys.filter((each) => !Object.hasOwn(copy, each))) {
+  // A field hides a method of the class. But the copy of a copy must replace the members that this function gave the first copy.
+  for (const key of keys.filter((each) => originals.has(original) || !Object.hasOwn(copy, each))) {
     const read = (): unknown => Reflect.get(original, key);
     const call: Method = (...given) => shown(Reflect.apply(read() as Method, original, given));
     const isMethod = isFunction(membersOf(original).find((each) => each.key === key)?.value);
@@ -61,6 +62,6 @@ export function delegate(
 export function keepPrivateState(copies: ReadonlyMap<unknown, unknown>): void {
   for (const [original, copy] of copies) {
     const keys = isObject(original) && isObject(copy) && copy !== original ? statefulKeysOf(original) : [];
-    if (keys.length > 0) delegate(copy as object, delegateOf(original) ?? (original as object), keys);
+    if (keys.length > 0) delegate(copy as object, original as object, keys);
   }
 }

@@ -5,19 +5,10 @@
 
 import { WatchedPromise } from "../../../../models/async/scope.ts";
 import { showValue } from "../../../../models/system/operations/show-value.ts";
-import { isProxy } from "../../../../sim/structures/plain-data.ts";
 import type { TestDeployment } from "../../deployment.ts";
 import { piecesOf, sourceOf } from "../identity/method-source.ts";
 import { noticeMisreads } from "../misreads.ts";
-import {
-  childrenOf,
-  implementationOf,
-  isAsync,
-  isHolder,
-  isObject,
-  isThenable,
-  type Method,
-} from "../shapes.ts";
+import { implementationOf, isAsync, isThenable, type Method } from "../shapes.ts";
 
 type Learnt = TestDeployment["learnt"];
 
@@ -59,7 +50,7 @@ function isDeliberate(callback: Method, result: unknown): boolean {
 interface Call {
   readonly callback: Method;
   readonly promise: Promise<unknown>;
-  /** Whether the fake has treated the promise as a plain value. */
+  /** Whether the fake has treated the promise as a plain value. If it passes the promise to a listener, copying that argument counts too. */
   isMisused: boolean;
 }
 
@@ -103,15 +94,6 @@ export class CallbackResults {
   noteThrow(promise: Promise<unknown>): void {
     this.learn(this.calls.get(promise)!);
     this.calls.delete(promise);
-  }
-
-  /** Notices a promise that the fake passes on to a listener as if it were a callback's result. */
-  noteArguments(given: readonly unknown[]): void {
-    for (const each of this.calls.size > 0 ? given.filter(isObject) : []) {
-      const members = !isProxy(each) && isHolder(each) ? childrenOf(each) : [];
-      for (const call of [each, ...members].flatMap((part) => this.calls.get(part) ?? []))
-        call.isMisused = true;
-    }
   }
 
   /** A fake that calls a promise or reads too deep in it ends the run before the callback can return. */

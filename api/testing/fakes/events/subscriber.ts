@@ -165,7 +165,6 @@ export class Subscriber {
       remedies.hasEvents = true;
       return void services.send(0, call);
     }
-    remedies.results.noteArguments(given);
     const inputs = given.map(link.receive);
     const run = (): unknown => inCaller(() => Reflect.apply(listener, self, inputs));
     if (remedies.has(wakes) || !remedies.results.runsInFake(listener, this.caller.status === "died"))

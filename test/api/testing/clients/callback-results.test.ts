@@ -68,6 +68,7 @@ const USES = {
   directly: (order) => order,
   "in an envelope": (order) => ({ order }),
   "by field": (order) => ({ amount: order.amount }),
+  "as text": (order) => String(order),
   "two levels deep": (order) => order.tags.length,
 };
 
@@ -113,6 +114,12 @@ const programs = fc.record({
   method: fc.constantFrom("on", "subscribe"),
 });
 
+/** Only the fake's use of the promise shows that it needs this decoder's result. */
+const examples = Object.keys(USES).map((use) => [
+  { filter: "none", decoder: "helper", listener: "listener", use, method: "on" },
+  [{ amount: 1, tags: [] }],
+]);
+
 test("a function gets the messages that it gets in plain Node.js", { timeout: 0 }, () =>
   fc.assert(
     fc.asyncProperty(programs, orders, async ({ filter, decoder, listener, use, method }, sent) => {
@@ -131,7 +138,7 @@ test("a function gets the messages that it gets in plain Node.js", { timeout: 0 
       const body = async (cluster) => expect(await cluster.call("f")).toEqual(expected);
       await checkEveryFault(functions, body, { faults: [], runs: 2, strict: true });
     }),
-    { seed: 1, numRuns: Number(process.env.RESULT_RUNS ?? 150) },
+    { seed: 1, numRuns: Number(process.env.RESULT_RUNS ?? 150), examples },
   ),
 );
 
@@ -161,6 +168,10 @@ test.each([true, false])("a search decides a charge that follows a filter (bug: 
 
 const record = (list, message) => list.push(message);
 
+class Job {
+  started = wait(1);
+}
+
 /** The fake ignores the results of these listeners. */
 const ACCIDENTAL = {
   push: (got) => (message) => got.push(message),
@@ -168,6 +179,7 @@ const ACCIDENTAL = {
   guard: (got) => (message) => message.amount > 5 && got.push(message),
   assignment: (got) => (message) => (got[0] = message),
   bound: (got) => got.push.bind(got),
+  job: () => (message) => new Job(message),
   nothing: () => () => null,
   empty: () => (_message) => {},
 };

@@ -899,6 +899,13 @@ class Sender {
   }
 }
 
+/** A function's own library, which passes an object to its own method and then to the user's code. */
+const Pool = compileFunction(
+  "return class { use(work) { this.lend({ async query() {} }, work) } lend(connection, work) { work(connection) } }",
+  [],
+  { filename: "/app/node_modules/pool/index.js" },
+)();
+
 const ackFor = async (message) => await message.ack();
 const inObject = (members) => () => Object.create(members);
 
@@ -945,6 +952,17 @@ test.each([
         sender = new Sender();
         tick() {
           this.sender.send(new Message(() => {}));
+        }
+      })(),
+    (handler) => handler.tick(),
+  ],
+  [
+    "a library in a handler",
+    () =>
+      new (class {
+        pool = new Pool();
+        tick() {
+          this.pool.use((connection) => void connection.query());
         }
       })(),
     (handler) => handler.tick(),

@@ -60,6 +60,7 @@ const USES = {
   getter: (money) => money.cents,
   method: (money) => money.text(),
   chain: (money) => money.add(2).add(3).text(),
+  identity: (money) => money.add(1) === money,
   setter: (money) => Object.assign(money, { cents: 9 }).text(),
   fields: (money) => JSON.stringify({ ...money }),
 };
