@@ -23,12 +23,14 @@ export const signatureOf = (callback: Method): string =>
 
 const TEXT = /"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'/g;
 const DECLARATION = /\b(const|let|var) ([\w$]+|\{[^}]*\}|\[[^\]]*\]) ?=/g;
+/** Matches an assignment, a call that usually stores a value, and the source of a bound function, which may do either. */
 const CHANGE =
   /[^=!<>]=[^=>]|\+\+|--|\bdelete |\.(push|unshift|splice|add|set|assign|delete|emit|write)\(|\[native code\]/;
 /** Calls and keywords that have no effect besides their result. */
 const HARMLESS =
   /(\bnew [\w$.]+|\b(if|switch|return|typeof|Number|String|Boolean|parseInt|parseFloat|(JSON|Math|Array)\.\w+|Object\.(keys|values|entries|is))|\.(includes|startsWith|endsWith|has|get|test|match|some|every|find|filter|map|split|slice|trim|at|to[A-Z]\w*))\s*\(/g;
 
+/** Returns a callback's body without the strings and declarations, whose `=` changes nothing. */
 const codeOf = (callback: Method): string =>
   piecesOf(callback)
     .body.replace(TEXT, '""')

@@ -198,14 +198,15 @@ export class Subscriber {
     const { results, deliveries } = services.remedies;
     function runAndNote(): unknown {
       let hasWoken = false;
+      let value: unknown;
       try {
-        const value = noticingWakeUps(run, () => void (hasWoken = true));
-        results.noteReturn(delivery, value, hasWoken);
-        return value;
+        value = noticingWakeUps(run, () => void (hasWoken = true));
       } catch (error) {
         if (!hasWoken && !isBug(error)) results.noteThrow(delivery);
         throw error;
       }
+      results.noteReturn(delivery, value, hasWoken);
+      return value;
     }
     const result = services.callbackResult((resolve, reject) => {
       function close(): void {
