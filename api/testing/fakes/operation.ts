@@ -32,7 +32,7 @@ import { FilledArguments, type Sent } from "./filled-arguments.ts";
 import type { Passer } from "./identity/callbacks.ts";
 import { handlingOf, mayWait, sourceOf } from "./identity/method-source.ts";
 import type { CallbackStyle } from "./node-callbacks.ts";
-import { isDelegating, keepPrivateState } from "./private-state.ts";
+import { isAllPrivate, isDelegating, keepPrivateState } from "./private-state.ts";
 import { ONE_WAY_NANOS, type Services } from "./services.ts";
 import {
   isAsync,
@@ -378,7 +378,8 @@ export class Operation implements Passer {
       copies = made;
       const isCallback = isFunction(part) && !isClass(part) && !isDelegating(part);
       const other =
-        this.callee.originalOf(part) ?? (isOpenStream(part) ? part : isCallback ? pass?.(part) : undefined);
+        this.callee.originalOf(part) ??
+        (isOpenStream(part) || isAllPrivate(part) ? part : isCallback ? pass?.(part) : undefined);
       if (other !== undefined) others.set(part, other);
       return other;
     });

@@ -3,9 +3,10 @@
  * such fields therefore run on the original.
  */
 
+import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { sourceOf } from "./identity/method-source.ts";
 import { unreplaced } from "./replacements.ts";
-import { isFunction, isObject, type Method, membersOf } from "./shapes.ts";
+import { isFunction, isObject, type Method, membersOf, tagOf } from "./shapes.ts";
 
 /** Matches `states.get(this)`, and the helpers of TypeScript, Babel, SWC and esbuild. */
 const STATE_LOOKUP =
@@ -38,6 +39,16 @@ export function statefulKeysOf(value: object): PropertyKey[] {
   return keysByPrototype.get(prototype)!;
 }
 
+/** Whether a copy would have none of an object's data. Such an object is shared, so that code such as `Money.sum(list)` also works. */
+export const isAllPrivate = (value: object): boolean =>
+  !isProxy(value) &&
+  statefulKeysOf(value).length > 0 &&
+  tagOf(value) === "Object" &&
+  Reflect.ownKeys(value).length === 0;
+
+/** A method such as `equals` also reads the private fields of its argument. */
+const rootOf = (value: unknown): unknown => (delegateOf(value) ? rootOf(delegateOf(value)) : value);
+
 /** Makes some members of a copy act on its original. `shown` converts their results. */
 export function delegate(
   copy: object,
@@ -49,7 +60,7 @@ export function delegate(
   // A field hides a method of the class. But the copy of a copy must replace the members that this function gave the first copy.
   for (const key of keys.filter((each) => originals.has(original) || !Object.hasOwn(copy, each))) {
     const read = (): unknown => Reflect.get(original, key);
-    const call: Method = (...given) => shown(Reflect.apply(read() as Method, original, given));
+    const call: Method = (...given) => shown(Reflect.apply(read() as Method, original, given.map(rootOf)));
     const isMethod = isFunction(membersOf(original).find((each) => each.key === key)?.value);
     const member = isMethod
       ? { value: Object.assign(call, { [DELEGATES]: true }), writable: true }

@@ -35,7 +35,7 @@ import {
   watched,
   watchedForBody,
 } from "./parts.ts";
-import { keepPrivateState } from "./private-state.ts";
+import { isAllPrivate, keepPrivateState } from "./private-state.ts";
 import type { AnyFunction } from "./running-code.ts";
 import {
   currentServices,
@@ -306,7 +306,7 @@ function received(part: Part, value: unknown, services: Services): unknown {
         else services.emitters.watch(copy, part.name);
         services.emitters.linkSlots(copy, each, part.name);
       });
-    if (!stays || !services.usesV3()) return undefined;
+    if (!stays || !services.usesV3()) return isAllPrivate(each) ? each : undefined;
     const handle = partFor(each, true);
     if (handle.isOrdered || isFunction(each)) return standIn(handle);
     const { fields, flush } = snapshotOf(each);

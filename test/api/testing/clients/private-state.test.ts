@@ -34,12 +34,14 @@ const COMPILERS = {
   ],
 };
 
-function moneyOf([helpers, get, set]) {
+function moneyOf([helpers, get, set], hasField = true) {
   const read = (object, state) => state.get(object) ?? null.missing;
   const write = (object, state, value) => state.set(object, value);
   const source = `const state = new WeakMap()${helpers && `, ${helpers}`};
     return class Money {
-      currency = "EUR";
+      ${hasField ? 'currency = "EUR";' : ""}
+      static centsOf(money) { return read(money, state); }
+      equals(other) { return ${get} === read(other, state); }
       constructor(cents) { state.set(this, cents); }
       get cents() { return ${get}; }
       set cents(value) { ${set}; }
@@ -61,6 +63,8 @@ const USES = {
   method: (money) => money.text(),
   chain: (money) => money.add(2).add(3).text(),
   identity: (money) => money.add(1) === money,
+  "two objects": (money) => money.equals(money),
+  "static method": (money) => money.currency ?? money.constructor.centsOf(money),
   setter: (money) => Object.assign(money, { cents: 9 }).text(),
   fields: (money) => JSON.stringify({ ...money }),
 };
@@ -75,8 +79,9 @@ test("a compiled private field has the value that it has in plain Node.js", { ti
       keyOf(PLACES),
       keyOf(USES),
       routes,
-      async (compiler, place, use, route) => {
-        const [Money, [put, take]] = [moneyOf(COMPILERS[compiler]), PLACES[place]];
+      fc.boolean(),
+      async (compiler, place, use, route, hasField) => {
+        const [Money, [put, take]] = [moneyOf(COMPILERS[compiler], hasField), PLACES[place]];
         const [make, read] = [() => put(new Money(5)), (given) => USES[use](take(given))];
         const create = () => ({
           sample: make(),
@@ -95,7 +100,7 @@ test("a compiled private field has the value that it has in plain Node.js", { ti
         await checkEveryFault({ f: () => run(bank) }, body, { faults: [], runs: 2, strict: true });
       },
     ),
-    { seed: 1, numRuns: Number(process.env.STATE_RUNS ?? 120) },
+    { seed: 1, numRuns: Number(process.env.STATE_RUNS ?? 200) },
   ),
 );
 
