@@ -10,7 +10,13 @@ import { isFunction, isObject, type Method, membersOf, tagOf } from "./shapes.ts
 
 /** Matches `states.get(this)`, and the helpers of TypeScript, Babel, SWC and esbuild. */
 const STATE_LOOKUP =
-  /\.(get|has)\(this\)|(?<!\b_|Reflect)\.set\(this,|(private_?(field|method|get|set|in|wrapper)|ClassBrand)\w*\)?\(([\w$]+, ?)?this[,)]/i;
+  /\.(get|has)\(this\)|(private_?(field|method|get|set|in|wrapper)|ClassBrand)\w*\)?\(([\w$]+, ?)?this[,)]/i;
+
+/** Matches `states.set(this, value)`. A utility such as Lodash's `set` has three arguments. */
+const STATE_CHANGE = /\.set\(this,(?:[^,()[\]{}]|\([^()]*\)|\[[^\]]*\]|\{[^}]*\})*\)/;
+
+const isStateful = (code: unknown): boolean =>
+  isFunction(code) && [STATE_LOOKUP, STATE_CHANGE].some((each) => each.test(sourceOf(unreplaced(code))));
 
 /** Marks the members that `delegate` has defined. Unlike a `WeakSet`, a property also shows through a proxy. */
 const DELEGATES = Symbol("delegates");
@@ -28,9 +34,7 @@ export function statefulKeysOf(value: object): PropertyKey[] {
   const prototype: object | null = Object.getPrototypeOf(value);
   if (prototype === null) return [];
   if (!keysByPrototype.has(prototype)) {
-    const stateful = membersOf(prototype).filter(({ value, get, set }) =>
-      [value, get, set].some((code) => isFunction(code) && STATE_LOOKUP.test(sourceOf(unreplaced(code)))),
-    );
+    const stateful = membersOf(prototype).filter(({ value, get, set }) => [value, get, set].some(isStateful));
     keysByPrototype.set(
       prototype,
       stateful.map(({ key }) => key),
@@ -69,7 +73,7 @@ export function delegate(
   }
 }
 
-/** Call it with the objects of an argument or a result and their copies. */
+/** Lets each copy in an argument or a result use the private fields of its original. */
 export function keepPrivateState(copies: ReadonlyMap<unknown, unknown>): void {
   for (const [original, copy] of copies) {
     const keys = isObject(original) && isObject(copy) && copy !== original ? statefulKeysOf(original) : [];

@@ -304,7 +304,7 @@ export class Escapes {
     return result;
   }
 
-  /** Wraps a fake's function whose code is not a listener's, although that listener calls it. With `to`, it gets further listeners. */
+  /** Wraps a fake's `next` or visitor, so that its calls count as the fake's although a listener runs it. A visitor needs `to`. */
   private asFake(code: Method, to?: Destination): Method {
     return new Proxy(code, {
       apply: (_, self, given) => {

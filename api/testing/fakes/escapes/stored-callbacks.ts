@@ -122,7 +122,7 @@ export class StoredCallbacks {
     const forms = new Map<unknown, object>();
     for (const member of candidatesIn(holder)) {
       // An instance inside another may be a library's client, so only its own listeners are wrapped.
-      const isNested = !isHolder(holder) && isObject(member) && !isHolder(member);
+      const isNested = !isHolder(holder) && isObject(member) && !isProxy(member) && !isHolder(member);
       const form = this.passed(member, to, isNested ? Math.min(depth - 1, 1) : depth - 1, seen);
       if (!Object.is(form, member)) forms.set(member, form as object);
     }

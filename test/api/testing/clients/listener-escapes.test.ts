@@ -761,6 +761,14 @@ const HARMLESS = {
     () => ({ onmessage: null }),
     (bus) => (bus.onmessage = idOf) && bus.onmessage === idOf,
   ],
+  "a handler with a revoked proxy": [
+    () => ({ route() {} }),
+    (bus) => {
+      const { proxy, revoke } = Proxy.revocable({}, {});
+      revoke();
+      return bus.route(Object.assign(new Consumer(idOf), { draft: proxy })) ?? true;
+    },
+  ],
   "a replaced method": [
     () => ({ async has() {} }),
     (bus) => (bus.has = async (key) => key.length > 0) && bus.has("key"),

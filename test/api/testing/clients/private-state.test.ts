@@ -105,10 +105,10 @@ test("a compiled private field has the value that it has in plain Node.js", { ti
 );
 
 test("the public fields of such an object are still copied", async () => {
-  const _ = { set: (object, key, value) => Object.assign(object, { [key]: value }) };
+  const utilities = { set: (object, key, value) => Object.assign(object, { [key]: value }) };
   class Price extends moneyOf(COMPILERS.TypeScript) {
     convert() {
-      _.set(this, "currency", "USD");
+      utilities.set(this, "currency", "USD");
     }
   }
   const bank = external("bank", () => ({ convert: async (price) => price.convert() ?? price.text() }));
