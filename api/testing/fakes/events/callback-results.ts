@@ -6,9 +6,10 @@
 import { WatchedPromise } from "../../../../models/async/scope.ts";
 import { showValue } from "../../../../models/system/operations/show-value.ts";
 import type { TestDeployment } from "../../deployment.ts";
-import { piecesOf, sourceOf } from "../identity/method-source.ts";
+import { sourceOf } from "../identity/method-source.ts";
 import { noticeMisreads } from "../misreads.ts";
 import { implementationOf, isAsync, isThenable, type Method } from "../shapes.ts";
+import { isDeliberate, mayChangeState } from "./result-source.ts";
 
 type Learnt = TestDeployment["learnt"];
 
@@ -21,33 +22,6 @@ export const hasCallbackResults = (learnt: Learnt): boolean =>
 export const signatureOf = (callback: Method): string =>
   `${callback.name} ${sourceOf(implementationOf(callback))}`;
 
-const TEXT = /"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'/g;
-const DECLARATION = /\b(const|let|var) ([\w$]+|\{[^}]*\}|\[[^\]]*\]) ?=/g;
-/** Matches an assignment, a call that usually stores a value, and the source of a bound function, which may do either. */
-const CHANGE =
-  /[^=!<>]=[^=>]|\+\+|--|\bdelete |\.(push|unshift|splice|add|set|assign|delete|emit|write)\(|\[native code\]/;
-/** Calls and keywords that have no effect besides their result. */
-const HARMLESS =
-  /(\bnew [\w$.]+|\b(if|switch|return|typeof|Number|String|Boolean|parseInt|parseFloat|(JSON|Math|Array)\.\w+|Object\.(keys|values|entries|is))|\.(includes|startsWith|endsWith|has|get|test|match|some|every|find|filter|map|split|slice|trim|at|to[A-Z]\w*))\s*\(/g;
-
-/** Returns a callback's body without the strings and declarations, whose `=` changes nothing. */
-const codeOf = (callback: Method): string =>
-  piecesOf(callback)
-    .body.replace(TEXT, '""')
-    .replace(DECLARATION, "")
-    .replace(/^\s*=>/, "")
-    .trim();
-
-/** Whether a synchronous callback's result shows that the fake needs it. An arrow function often returns a value by accident. */
-function isDeliberate(callback: Method, result: unknown): boolean {
-  const code = codeOf(callback);
-  const isBlock = code.startsWith("{");
-  if (CHANGE.test(code)) return result === false && isBlock;
-  if (/[\w$)\]]\(|\?\.\(/.test(code.replace(HARMLESS, " "))) return result === false;
-  const returnsValue = !isBlock || /\breturn [^;}]/.test(code);
-  return (result ?? null) !== null || (returnsValue && callback.length > 0);
-}
-
 /** A call of a synchronous callback, for which the fake has got a promise. */
 interface Call {
   readonly callback: Method;
@@ -59,6 +33,7 @@ interface Call {
 export class CallbackResults {
   /** The calls whose callbacks have not returned yet, by their promises. */
   private readonly calls = new Map<unknown, Call>();
+  private readonly wasTruthy = new WeakMap<Method, boolean>();
   private readonly learnt: Learnt;
 
   constructor(learnt: Learnt) {
@@ -68,7 +43,7 @@ export class CallbackResults {
   /** After its function's crash, a callback runs only if it changes nothing. A mock changes its list of calls. */
   runsInFake(callback: Method, hasCrashed: boolean): boolean {
     if (!this.learnt.has(signatureOf(callback) + GIVES_RESULT)) return false;
-    return !hasCrashed || (Object.keys(callback).length === 0 && !CHANGE.test(codeOf(callback)));
+    return !hasCrashed || (Object.keys(callback).length === 0 && !mayChangeState(callback));
   }
 
   /** Returns the promise for the fake. It has no handler, so an error that the fake ignores is reported, as it would end a real process. */
@@ -89,7 +64,10 @@ export class CallbackResults {
     const call = this.calls.get(promise)!;
     this.calls.delete(promise);
     if (hasWoken || isThenable(result)) return;
-    if ((call.isMisused && result !== undefined) || isDeliberate(call.callback, result)) this.learn(call);
+    const { callback, isMisused } = call;
+    const hasVaried = this.wasTruthy.get(callback) === !result;
+    this.wasTruthy.set(callback, Boolean(result));
+    if ((isMisused && result !== undefined) || isDeliberate(callback, result, hasVaried)) this.learn(call);
   }
 
   /** A fake that ignores the promise would miss the error, which it may want to catch. */

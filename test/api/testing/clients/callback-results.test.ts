@@ -11,6 +11,7 @@ afterEach(() => void vi.restoreAllMocks());
 
 const keyOf = (object) => fc.constantFrom(...Object.keys(object));
 const isLarge = (order) => order.amount > 1;
+const noteOf = (order) => order.note;
 const parse = (text) => JSON.parse(text);
 
 class Rule {
@@ -29,6 +30,13 @@ const FILTERS = {
   text: () => (order) => order.tags.includes("a=b"),
   search: () => (order) => order.tags.find((tag) => tag.startsWith("a")),
   helper: () => (order) => isLarge(order),
+  "regular expression": () => (order) => order.tags.find((tag) => /a=b/.test(tag)),
+  template: () => (order) => (`n=${order.amount}` === "n=2" ? order : undefined),
+  position: () => (order) => ~order.tags.indexOf("c"),
+  loop: () => (order) => {
+    for (const tag of order.tags) if (tag === "c") return true;
+  },
+  name: () => ({ filter: (order) => noteOf(order) }).filter,
   bound: () => Rule.prototype.accepts.bind(new Rule()),
   mock: () => vi.fn(isLarge),
   block: () => (order) => {
@@ -44,6 +52,9 @@ const FILTERS = {
     };
   },
 };
+
+/** Its result counts only once it has varied, so the property cannot use it with all inputs. */
+const varying = () => (order) => noteOf(order);
 
 const DECODERS = {
   none: () => undefined,
@@ -120,13 +131,29 @@ const examples = Object.keys(USES).map((use) => [
   [{ amount: 1, tags: [] }],
 ]);
 
+examples.push(
+  ...Object.keys(FILTERS).map((filter) => [
+    { filter, decoder: "none", listener: "listener", use: "directly", method: "on" },
+    [0, 0].map((amount) => ({ amount, tags: [] })),
+  ]),
+  [
+    { filter: "varying", decoder: "none", listener: "listener", use: "directly", method: "on" },
+    [undefined, "urgent"].map((note) => ({ amount: 1, note, tags: [] })),
+  ],
+);
+
 test("a function gets the messages that it gets in plain Node.js", { timeout: 0 }, () =>
   fc.assert(
     fc.asyncProperty(programs, orders, async ({ filter, decoder, listener, use, method }, sent) => {
       async function consume(bus) {
         const [got, { promise, resolve: end }] = [[], Promise.withResolvers()];
         const listeners = LISTENERS[listener]((message) => got.push(message));
-        await bus[method]({ filter: FILTERS[filter](), decode: DECODERS[decoder](), ...listeners, end });
+        await bus[method]({
+          filter: (FILTERS[filter] ?? varying)(),
+          decode: DECODERS[decoder](),
+          ...listeners,
+          end,
+        });
         await bus.start();
         await promise;
         return got;
@@ -138,7 +165,7 @@ test("a function gets the messages that it gets in plain Node.js", { timeout: 0 
       const body = async (cluster) => expect(await cluster.call("f")).toEqual(expected);
       await checkEveryFault(functions, body, { faults: [], runs: 2, strict: true });
     }),
-    { seed: 1, numRuns: Number(process.env.RESULT_RUNS ?? 150), examples },
+    { seed: 1, numRuns: Number(process.env.RESULT_RUNS ?? 150) + examples.length, examples },
   ),
 );
 
