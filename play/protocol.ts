@@ -148,8 +148,7 @@ export interface Journey {
 }
 
 export type Loading =
-  | { readonly info: RunInfo }
-  | { readonly error: string; readonly problems: readonly Problem[] };
+  { readonly info: RunInfo } | { readonly error: string; readonly problems: readonly Problem[] };
 
 /** The requests that the worker serves. */
 export interface Requests {

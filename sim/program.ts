@@ -63,8 +63,7 @@ export class Generators implements ProgramCache {
 
 /** The next action of a program: a request, or its return value. */
 export type Progress<Request, Answer> =
-  | { readonly done: false; readonly request: Request }
-  | { readonly done: true; readonly answer: Answer };
+  { readonly done: false; readonly request: Request } | { readonly done: true; readonly answer: Answer };
 
 /** Starts a program and runs it to its first request. */
 export function startProgram<Args, Request, Result, Answer>(

@@ -9,8 +9,7 @@ import type { CaseVerdict } from "../../models/system/fuzz/verdict.ts";
 
 /** A value that `defineSystem` or `defineStateMachine` returned, or the name of a built-in or loaded system. */
 export type TestedSystem =
-  | string
-  | { readonly name: string; readonly settings: Settings; build(deployment: never): unknown };
+  string | { readonly name: string; readonly settings: Settings; build(deployment: never): unknown };
 
 type SettingsOf<S> = S extends { readonly settings: infer Declared extends Settings }
   ? Partial<ValuesOf<Declared>>

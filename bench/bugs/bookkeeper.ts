@@ -37,11 +37,7 @@ type SessionMessage = { readonly session: number } & (
   | { readonly kind: "close"; readonly length: number }
 );
 type Message =
-  | { readonly kind: "append" }
-  | { readonly kind: "appended" }
-  | Request
-  | Response
-  | SessionMessage;
+  { readonly kind: "append" } | { readonly kind: "appended" } | Request | Response | SessionMessage;
 type Out = Effects<Message>;
 
 type Observation = {

@@ -51,9 +51,7 @@ type PeerMessage =
   | { readonly kind: "startViewChange"; readonly view: number };
 
 export type Message =
-  | { readonly kind: "request"; readonly operation: number }
-  | { readonly kind: "reply" }
-  | PeerMessage;
+  { readonly kind: "request"; readonly operation: number } | { readonly kind: "reply" } | PeerMessage;
 type Out = Effects<Message>;
 
 export interface Config {

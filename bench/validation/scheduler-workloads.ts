@@ -57,7 +57,7 @@ const HASH_BASE = 131;
 function* exponentialSamples(label: string): Generator<number, never> {
   let hash = 0;
   for (const character of label) hash = (hash * HASH_BASE + character.charCodeAt(0)) % (MODULUS - 1);
-  for (let state = hash + 1; ; ) {
+  for (let state = hash + 1; ;) {
     state = (state * MULTIPLIER) % MODULUS;
     yield -Math.log(state / MODULUS);
   }

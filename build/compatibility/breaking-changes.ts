@@ -3,14 +3,14 @@
 import { mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Node } from "typescript/unstable/ast";
-import { API, type Project, SymbolFlags, type Symbol as TypeSymbol } from "typescript/unstable/sync";
+import type { Node } from "typescript/ast";
+import { API, type Project, SymbolFlags, type Symbol as TypeSymbol } from "typescript/sync";
 import { type Declarations, writeDeclarations } from "../declarations.ts";
 import { type Pair, problemsOf, TypeComparison } from "./type-comparison.ts";
 
 const COMPILER_OPTIONS = {
   strict: true,
-  target: "es2024",
+  target: "es2026",
   module: "nodenext",
   types: ["node"],
   noEmit: true,
@@ -37,7 +37,7 @@ export function breakingChanges(
     const config = join(folder, "tsconfig.json");
     const include = ["recorded", "current"];
     writeFileSync(config, JSON.stringify({ compilerOptions: COMPILER_OPTIONS, include }));
-    const project = api.updateSnapshot({ openProjects: [config] }).getProject(config)!;
+    const project = api.createSnapshot({ openProjects: [config] }).getConfiguredProject(config)!;
     const comparison = new TypeComparison(project.checker, outputs);
     return recorded.map(({ entries }, index) => {
       const pairs = Object.entries(entries).flatMap(([specifier, file]) => {

@@ -18,7 +18,7 @@ import {
   TypeFlags,
   type TypeReference,
   type Symbol as TypeSymbol,
-} from "typescript/unstable/sync";
+} from "typescript/sync";
 
 /** A program reads a value that bokisim made, or builds a value and passes it to bokisim. */
 type Use = "read" | "build";
@@ -274,7 +274,7 @@ function nameOf(type: Type): string | undefined {
 /** Returns a name such as `Promise` or `ReadonlyArray`. A tuple counts as an array. */
 function genericOf(type: Type): string {
   const target = type.isTypeReference() ? (type as TypeReference).getTarget() : type;
-  return target.isTupleType()
+  return target.isTupleTypeTarget()
     ? target.readonly
       ? "ReadonlyArray"
       : "Array"
@@ -282,7 +282,7 @@ function genericOf(type: Type): string {
 }
 
 function isOfLibrary(type: Type): boolean {
-  if (type.isTypeReference() && type.getTarget().isTupleType()) return true;
+  if (type.isTypeReference() && type.getTarget().isTupleTypeTarget()) return true;
   const symbol = type.getSymbol();
   return (
     !!symbol && (symbol.flags & (SymbolFlags.Interface | SymbolFlags.Class)) !== 0 && isInLibrary(symbol)

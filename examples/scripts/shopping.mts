@@ -11,8 +11,7 @@ import {
 } from "bokisim/kernel";
 
 type Request =
-  | { readonly kind: "price"; readonly item: string }
-  | { readonly kind: "discount"; readonly of: number };
+  { readonly kind: "price"; readonly item: string } | { readonly kind: "discount"; readonly of: number };
 type Message = Request | { readonly kind: "reply"; readonly value: number };
 
 /** Makes two requests. The second depends on the reply to the first. */

@@ -124,7 +124,7 @@ export function createLookahead({ run, replay, idleCores }: LookaheadOptions): L
     };
     // The real search will report any error that does not come from an assumption.
     replay(probe, end.signal).catch(() => {});
-    for (let quietTurns = 0; quietTurns < QUIET_TURNS; ) {
+    for (let quietTurns = 0; quietTurns < QUIET_TURNS;) {
       const before = reached.size;
       await setImmediate();
       quietTurns = reached.size === before ? quietTurns + 1 : 0;

@@ -23,9 +23,7 @@ export interface ChildRequest {
 
 /** A message from a child process: progress, and finally a result or an error. */
 export type ChildMessage =
-  | { readonly progress: unknown }
-  | PackedResult
-  | { readonly thrown: SerializedError };
+  { readonly progress: unknown } | PackedResult | { readonly thrown: SerializedError };
 
 /** A child process exited unexpectedly during a task. */
 export class ProcessLost extends Error {

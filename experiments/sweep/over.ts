@@ -19,8 +19,7 @@ export interface Swept {
 }
 
 export type Over =
-  | { readonly ok: true; readonly swept: Swept }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly swept: Swept } | { readonly ok: false; readonly reason: string };
 
 /** The maximum number of values in a range. More would make the report unreadable. */
 const VALUES_MAX = 1_000;

@@ -39,7 +39,7 @@ export interface Skipped {
 
 export function* parseColumns(text: string, keywords: Keywords, skipped: Skipped): Generator<Item> {
   let line = 0;
-  for (let start = 0; start < text.length; ) {
+  for (let start = 0; start < text.length;) {
     const found = text.indexOf("\n", start);
     const end = found < 0 ? text.length : found;
     const content = text.slice(start, end);

@@ -233,7 +233,7 @@ function listIn(document: unknown): readonly unknown[] {
 function* itemsOfLines(text: string, before: number): Generator<Item> {
   let place = before;
   let line = 0;
-  for (let start = 0; start <= text.length; ) {
+  for (let start = 0; start <= text.length;) {
     const found = text.indexOf("\n", start);
     const end = found < 0 ? text.length : found;
     const content = text.slice(start, end);

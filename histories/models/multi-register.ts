@@ -101,7 +101,7 @@ function connected(operations: readonly Operation[]): readonly (string | undefin
   const rootOf = (register: string): string => {
     let root = register;
     for (let parent = parents.get(root)!; parent !== root; parent = parents.get(root)!) root = parent;
-    for (let at = register; at !== root; ) {
+    for (let at = register; at !== root;) {
       const next = parents.get(at)!;
       parents.set(at, root);
       at = next;

@@ -30,9 +30,7 @@ export type TimeSuffix = "" | "-process" | "-realtime";
 
 /** The name of an anomaly: `G1a`, `lost-update`. */
 export type AnomalyName =
-  | ReadName
-  | SearchName
-  | `${CycleName | "no-snapshot-order" | "no-serial-order"}${TimeSuffix}`;
+  ReadName | SearchName | `${CycleName | "no-snapshot-order" | "no-serial-order"}${TimeSuffix}`;
 
 export const MEANINGS: Readonly<Record<ReadName | CycleName | SearchName, string>> = {
   "duplicate-elements": "An element that was appended once appears twice in a list.",

@@ -129,7 +129,7 @@ function shrink(footprints: readonly Footprint[], level: Level): readonly Footpr
   let part = footprints;
   let attempts = 0;
   for (let size = part.length >> 1; size >= 1; size >>= 1) {
-    for (let at = 0; at < part.length && attempts++ < SHRINK_ATTEMPTS_MAX; ) {
+    for (let at = 0; at < part.length && attempts++ < SHRINK_ATTEMPTS_MAX;) {
       const rest = part.toSpliced(at, size);
       if (findOrder(rest, level).outcome === "none") part = rest;
       else at += size;

@@ -22,8 +22,7 @@ type Predicate<State> = (state: State) => boolean | string;
 
 /** A predicate of a state machine's state, alone or with a description for reports. */
 export type StateMachineInvariant<State> =
-  | Predicate<State>
-  | { readonly description?: string; readonly holds: Predicate<State> };
+  Predicate<State> | { readonly description?: string; readonly holds: Predicate<State> };
 
 /** The argument of `defineStateMachine`: a state, and the commands and queries on it. */
 export interface StateMachine<State>

@@ -4,16 +4,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** DynamoDB has no dates, but function code may store them (docs/guides/functions.md). */
 type ValueType =
-  | "absent"
-  | "null"
-  | "Boolean"
-  | "number"
-  | "string"
-  | "binary value"
-  | "date"
-  | "list"
-  | "set"
-  | "map";
+  "absent" | "null" | "Boolean" | "number" | "string" | "binary value" | "date" | "list" | "set" | "map";
 
 export function typeOfValue(value: unknown): ValueType {
   switch (typeof value) {

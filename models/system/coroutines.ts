@@ -196,7 +196,7 @@ export function coroutineDriver<Context, State extends Coroutines<Context>, Resu
 const onCopies = <Result>(program: (args: unknown) => Step<Result>, copy: <T>(value: T) => T) =>
   function* (args: unknown): Step<Result> {
     const steps = program(copy(args));
-    for (let step = steps.next(); ; ) {
+    for (let step = steps.next(); ;) {
       if (step.done === true) return step.value;
       const result: unknown = yield step.value;
       step = steps.next(step.value.kind === "ask" ? copy(result) : result);

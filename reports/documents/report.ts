@@ -21,12 +21,7 @@ import { writeComparison } from "./studies/comparison-page.ts";
 
 /** A result that `report` can write: that of any experiment in this package, except process states. */
 export type Reported =
-  | ScenarioResult
-  | ComparisonResult
-  | SweepResult
-  | CapacityResult
-  | Explanation
-  | SpaceTime;
+  ScenarioResult | ComparisonResult | SweepResult | CapacityResult | Explanation | SpaceTime;
 
 /** Options of `report`. */
 export interface ReportOptions {

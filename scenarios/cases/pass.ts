@@ -13,7 +13,7 @@ export function* shorter<Subject, T>(
 ): Generator<Subject, void, boolean> {
   let best = subject;
   for (let size = list(best).length; size >= 1; size = Math.floor(size / 2)) {
-    for (let start = 0; start < list(best).length; ) {
+    for (let start = 0; start < list(best).length;) {
       const items = list(best);
       const candidate = withList(best, [...items.slice(0, start), ...items.slice(start + size)]);
       if (candidate !== undefined && (yield candidate)) best = candidate;

@@ -9,8 +9,7 @@ import { suggestion } from "./problems.ts";
 import type { Format } from "./schemas/json-schema.ts";
 
 export type Applied =
-  | { readonly ok: true; readonly path: Path }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly path: Path } | { readonly ok: false; readonly reason: string };
 
 /** Sets the field at a dotted path, in place. List entries are addressed by name or by 0-based index. */
 export function applySetting(content: Record<string, unknown>, dotted: string, value: unknown): Applied {

@@ -159,7 +159,7 @@ const KS_CRITICAL = 1.95;
 /** The Kolmogorov-Smirnov test of two sorted samples. */
 export function distributionsDiffer(a: readonly number[], b: readonly number[]): boolean {
   let largest = 0;
-  for (let i = 0, j = 0; i < a.length && j < b.length; ) {
+  for (let i = 0, j = 0; i < a.length && j < b.length;) {
     const value = Math.min(a[i]!, b[j]!);
     while (a[i] === value) i++;
     while (b[j] === value) j++;

@@ -94,7 +94,7 @@ function stagesOf(calls: readonly Call[], keyOf: CallKey): Stage[] {
 /** Finds loops: consecutive repetitions of the same stages. */
 function itemsOf(stages: readonly Stage[]): Item[] {
   const items: Item[] = [];
-  for (let at = 0; at < stages.length; ) {
+  for (let at = 0; at < stages.length;) {
     let period = 1;
     let count = 1;
     for (let tried = 1; tried <= PERIOD_MAX && count === 1; tried++) {
@@ -158,7 +158,7 @@ function stepsOfSlots(
   depth: number,
 ): Step[] {
   const steps: Step[] = [];
-  for (let at = 0; at < slots.length; ) {
+  for (let at = 0; at < slots.length;) {
     const slot = slots[at++]!;
     if (slot.items.size === among.size) {
       steps.push(...stepsOfItems([...slot.items.values()], keyOf));

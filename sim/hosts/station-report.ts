@@ -194,7 +194,7 @@ export class StationReport {
     const { processes } = this;
     const inOrder = this.discover().toSorted((a, b) => a.sortKey - b.sortKey);
     let next = 0;
-    for (let address = 0; address < processes.length; ) {
+    for (let address = 0; address < processes.length;) {
       const process = processes[address]!;
       let count = 1;
       if (process.isLazy && process.costs !== undefined) {

@@ -3,7 +3,7 @@
  * Modeling and Analysis, chapter 9).
  */
 
-import jstat from "jstat";
+import { studentt } from "jstat";
 import { exp, log } from "../random/deterministic-math.ts";
 import type { Nanos } from "../units.ts";
 
@@ -87,7 +87,7 @@ function ratioMax(values: readonly number[], reference: readonly number[]): numb
  * digits makes the result independent of the JavaScript engine.
  */
 function studentQuantile(degreesOfFreedom: number): number {
-  return Number(jstat.jStat.studentt.inv(0.975, degreesOfFreedom).toPrecision(6));
+  return Number(studentt.inv(0.975, degreesOfFreedom).toPrecision(6));
 }
 
 /**

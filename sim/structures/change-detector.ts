@@ -56,7 +56,7 @@ export class ChangeDetector<From extends Origin> {
 
   /** Watches every object that is reachable from `root`, or only from one `part` of it. */
   add(root: unknown, origin: From, part: unknown = root): void {
-    for (const pending = [part]; pending.length > 0; ) {
+    for (const pending = [part]; pending.length > 0;) {
       const value = pending.pop();
       const kind = dataKindOf(value);
       if (kind === "primitive" || kind === "storage" || this.known.has(value)) continue;

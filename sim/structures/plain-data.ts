@@ -14,15 +14,7 @@ import { type List, ListStore } from "./list.ts";
 
 /** `storage` is the kernel's own, append-only memory behind lists. `opaque` is not plain data. */
 export type DataKind =
-  | "primitive"
-  | "record"
-  | "array"
-  | "map"
-  | "set"
-  | "typedArray"
-  | "list"
-  | "storage"
-  | "opaque";
+  "primitive" | "record" | "array" | "map" | "set" | "typedArray" | "list" | "storage" | "opaque";
 
 /** Classifies a value without looking at its contents. */
 export function dataKindOf(value: unknown): DataKind {

@@ -5,9 +5,7 @@ import { MILLISECOND } from "../../api/kernel.ts";
 import { ask, count, defineSystem, ok, replyTo, unknown } from "../../api/system.ts";
 
 type Message =
-  | { kind: "put"; key: number }
-  | { kind: "get"; key: number }
-  | { kind: "reply"; found: boolean };
+  { kind: "put"; key: number } | { kind: "get"; key: number } | { kind: "reply"; found: boolean };
 type Waiting = Map<number, { from: number; request: Message }>;
 
 const server = (syncs: boolean): Machine<undefined, Waiting, Message, number> => ({

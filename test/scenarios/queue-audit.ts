@@ -11,7 +11,7 @@ function* audit(shard: number): FunctionSteps<void> {
   const taken = new Map<number, number>();
   let confirmed = 0;
   let popped = 0;
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const entry = yield* readNext(queue, at);
     if (entry === undefined) break;
     const { seqnum, record } = entry;

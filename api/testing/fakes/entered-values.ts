@@ -38,7 +38,7 @@ interface Read<Call> {
 
 /** Returns the step whose value a read would have in plain Node.js. */
 function sourceOf<Call>({ storage, step: latest, isInScope }: Read<Call>): Step<Call> | undefined {
-  for (let step = latest; step !== undefined; ) {
+  for (let step = latest; step !== undefined;) {
     const hasChanged = step.storages.includes(storage) && (step.call === undefined || isInScope(step.call));
     if (hasChanged && step.restores === undefined) return step;
     step = hasChanged ? step.restores : step.previous;

@@ -11,7 +11,7 @@ import {
   isUnionTypeNode,
   type Node,
   SyntaxKind,
-} from "typescript/unstable/ast";
+} from "typescript/ast";
 import {
   type Checker,
   NodeBuilderFlags,
@@ -20,7 +20,7 @@ import {
   SymbolFlags,
   type Type,
   type Symbol as TypeSymbol,
-} from "typescript/unstable/sync";
+} from "typescript/sync";
 import {
   commentOf,
   type DeclarationNode,

@@ -1,14 +1,8 @@
 /** Asks the compiler for the exports of each entry point, and for the unexported types that they mention. */
 
 import { basename, join } from "node:path";
-import { type ExportDeclaration, isExportSpecifier } from "typescript/unstable/ast";
-import {
-  API,
-  type Checker,
-  type Project,
-  SymbolFlags,
-  type Symbol as TypeSymbol,
-} from "typescript/unstable/sync";
+import { type ExportDeclaration, isExportSpecifier } from "typescript/ast";
+import { API, type Checker, type Project, SymbolFlags, type Symbol as TypeSymbol } from "typescript/sync";
 import { entryPointsOf } from "../../entry-points.ts";
 import { ROOT } from "../markdown.ts";
 import { type Description, describe, typeOf } from "./describe.ts";
@@ -45,7 +39,7 @@ export function readApi(): Item[] {
   const api = new API({ cwd: ROOT });
   try {
     const config = join(ROOT, "build/tsconfig.json");
-    return itemsOf(api.updateSnapshot({ openProjects: [config] }).getProject(config)!);
+    return itemsOf(api.createSnapshot({ openProjects: [config] }).getConfiguredProject(config)!);
   } finally {
     api.close();
   }

@@ -10,7 +10,7 @@ import {
   isTypeReferenceNode,
   type Node,
   SyntaxKind,
-} from "typescript/unstable/ast";
+} from "typescript/ast";
 
 /** The parts that declarations of various kinds have in common. */
 export interface DeclarationNode extends Node {

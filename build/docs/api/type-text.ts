@@ -1,13 +1,13 @@
 /** Prints a type as it is written or as the compiler infers it, and reports the named types in it. */
 
-import { type Node, SyntaxKind } from "typescript/unstable/ast";
+import { type Node, SyntaxKind } from "typescript/ast";
 import {
   type Checker,
   NodeBuilderFlags,
   SymbolFlags,
   type Type,
   type Symbol as TypeSymbol,
-} from "typescript/unstable/sync";
+} from "typescript/sync";
 import { type DeclarationNode, descendantsOf, oneLine, sourceOf, typeNamesIn } from "./syntax.ts";
 
 export interface Context {

@@ -135,7 +135,7 @@ function cutterFor(first: number | undefined): (bytes: Buffer) => number {
  * start with a tag.
  */
 function lastRecord(bytes: Buffer): number {
-  for (let end = bytes.length; end > 0; ) {
+  for (let end = bytes.length; end > 0;) {
     end = bytes.lastIndexOf(LINE_END, end - 1);
     if (end < 0) return -1;
     const first = bytes[end + 1];

@@ -89,7 +89,7 @@ export function waitUntil(run: Stopped, nanos: Nanos, isDone: () => boolean): bo
   const { simulation } = run;
   const fromNanos = simulation.nowNanos;
   const isExhausted = eventLimit(run);
-  for (let waitedNanos = 0; waitedNanos < nanos && !isExhausted(); ) {
+  for (let waitedNanos = 0; waitedNanos < nanos && !isExhausted();) {
     waitedNanos = Math.min(nanos, waitedNanos + Math.max(MILLISECOND, Math.ceil(waitedNanos / 4)));
     simulation.run(fromNanos + waitedNanos);
     if (isDone()) return true;

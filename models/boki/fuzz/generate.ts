@@ -294,7 +294,7 @@ function drawCalls(
 
 export function drawOperations(draw: Draw, swarm: Swarm, count: number, mayInvoke: boolean): Operation[] {
   const list: Operation[] = [];
-  for (let left = count; left > 0; ) {
+  for (let left = count; left > 0;) {
     const kind = draw.weighted(swarm.weights);
     switch (kind) {
       case "sleep":

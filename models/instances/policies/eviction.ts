@@ -29,7 +29,7 @@ export function chooseVictims(
 ): Candidate[] | undefined {
   const remaining = [...candidates];
   const victims: Candidate[] = [];
-  for (let freedBytes = 0; freedBytes < neededBytes; ) {
+  for (let freedBytes = 0; freedBytes < neededBytes;) {
     if (remaining.length === 0) return undefined;
     const victim = remaining.reduce((first, other) => (goesBefore(order, other, first) ? other : first));
     remaining.splice(remaining.indexOf(victim), 1);

@@ -25,12 +25,7 @@ export const CONTROL_RECORD_BYTES: Bytes = 32;
 
 /** Omits the records that hold no trim back, such as a workflow's steps. */
 type CollectedValue =
-  | ObjectsRecord
-  | LockRecord
-  | LockCheckpoint
-  | { readonly intent: Intent }
-  | Report
-  | Sighting;
+  ObjectsRecord | LockRecord | LockCheckpoint | { readonly intent: Intent } | Report | Sighting;
 
 /** Returns undefined for a record of the application itself, or of a library that is not collected. */
 export const collectedValueOf = (entry: LogEntry): CollectedValue | undefined =>

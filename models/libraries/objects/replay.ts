@@ -120,7 +120,7 @@ function* replay(
   const outcomes: Outcomes = new Map();
   let { document, next } = known;
   let floor = known.next;
-  for (let at = end; at > floor; ) {
+  for (let at = end; at > floor;) {
     const entry = yield* readLive(readPrev, tag, at === SEQNUM_MAX ? at : at - 1);
     if (entry === undefined && at !== SEQNUM_MAX) yield* expectComplete(floor, Math.max(reached, next));
     if (entry === undefined || entry.seqnum < floor) break;
@@ -230,7 +230,7 @@ function* lastWrite(
   const { mutation } = options;
   let floor = after + 1;
   let written = after;
-  for (let at = end; ; ) {
+  for (let at = end; ;) {
     const entry = yield* readLive(readPrev, objectTag(object), at - 1);
     if (entry === undefined) yield* expectComplete(floor, end);
     if (entry === undefined || entry.seqnum < floor) return written;

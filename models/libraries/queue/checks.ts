@@ -38,8 +38,7 @@ export interface PopOutput {
  * queue was empty.
  */
 export type WorkOutput =
-  | { readonly take: Seqnum; readonly push: Seqnum; readonly counts: boolean }
-  | undefined;
+  { readonly take: Seqnum; readonly push: Seqnum; readonly counts: boolean } | undefined;
 
 type ReportViolation = (invariant: keyof typeof QUEUE_INVARIANTS, message: string) => void;
 
@@ -146,9 +145,7 @@ function checkWorks({ appended, works, placeOf }: QueueRun, reportViolation: Rep
 }
 
 type Mutation =
-  | Exclude<QueueMutation, "waitsFromTail">
-  | VacuumMutation
-  | Exclude<LeaseMutation, "neverReturns">;
+  Exclude<QueueMutation, "waitsFromTail"> | VacuumMutation | Exclude<LeaseMutation, "neverReturns">;
 
 // biome-ignore format: one bug per line reads as a table.
 export const QUEUE_MUTATIONS = {

@@ -103,7 +103,7 @@ export function* popWaiting(
   mutation?: QueueMutation,
 ): Steps<Popped> {
   const until = (yield* now()) + waitNanos;
-  for (let view = known; ; ) {
+  for (let view = known; ;) {
     const result = yield* pop(tags, view, mutation);
     ({ view } = result);
     if (result.popped !== undefined) return result;

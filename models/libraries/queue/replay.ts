@@ -66,7 +66,7 @@ export function* catchUp<State extends QueueState>(
   let { next } = view;
   let isBehindCheckpoint = false;
   const missing: LogEntry[] = [];
-  for (let at = last; ; ) {
+  for (let at = last; ;) {
     const entry = yield* readPrev(tags.queue, at);
     if (entry === undefined || entry.seqnum < from) break;
     yield* decode(entry);

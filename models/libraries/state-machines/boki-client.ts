@@ -161,7 +161,7 @@ function* readNext(send: Send, position: Seqnum): Step<LogReadResult | undefined
  */
 function* trimmedBelow(send: Send, from: Seqnum): Step<Seqnum | undefined> {
   let highest = 0;
-  for (let seqnum = from; ; ) {
+  for (let seqnum = from; ;) {
     const marker = yield* send({ op: "readNext", tag: TRIM_MARKER, seqnum });
     if (marker?.outcome === "empty") return highest;
     if (marker?.outcome !== "ok") return undefined;

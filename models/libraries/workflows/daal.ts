@@ -113,7 +113,7 @@ export function* writeRow(
   if (rows.length === 0) yield* ask("update", { table, key, set: { MADE: true }, when: [absent] });
   const isNew = { attribute: "LOGS", field: name, is: "absent" } as const;
   const hasRoom = { attribute: "LOGSIZE", is: "below", value: settings.rowCapacity } as const;
-  for (let sort = lastRowKey(rows); ; ) {
+  for (let sort = lastRowKey(rows); ;) {
     const row = { table, key, sort };
     const logged = (held: boolean) => ({ setFields: { ...change.setFields, LOGS: { [name]: held } } });
     const all = { ...change, ...logged(true), add: { LOGSIZE: 1 }, when: [isNew, hasRoom, ...when] };

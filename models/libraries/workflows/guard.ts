@@ -107,7 +107,7 @@ function* runGuarded(body: Body, flow: Workflow, input: unknown): FunctionSteps<
     transaction,
   };
   const steps = unlessAborted(body(guardedFlow, input));
-  for (let result: RequestResult | undefined; ; ) {
+  for (let result: RequestResult | undefined; ;) {
     // A generator ignores the argument of its first `next`.
     const step = steps.next(result!);
     if (fatal !== undefined) throw fatal.error;

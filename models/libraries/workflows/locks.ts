@@ -146,7 +146,7 @@ function* replayLock(locks: KnownLocks, name: string, reached: Seqnum): Function
   /** The seqnum of the latest record that is known to be effective. */
   let lastEffective = lock.seqnum;
   const missing: LogEntry[] = [];
-  for (let at = SEQNUM_MAX; ; ) {
+  for (let at = SEQNUM_MAX; ;) {
     const entry = yield* readLive(readPrev, tag, at);
     if (entry === undefined && at !== SEQNUM_MAX) yield* expectComplete(lock.next, Math.max(reached, next));
     if (entry === undefined || entry.seqnum < lock.next) break;

@@ -67,7 +67,7 @@ export function* defer(record: DeferredRecord): FunctionSteps<void> {
  */
 export function* readDeferred(stream: Id, areRepeated: boolean): FunctionSteps<readonly Deferred[]> {
   const found = new Map<string, Deferred>();
-  for (let next = 0; ; ) {
+  for (let next = 0; ;) {
     const entry = yield* readNext(tagOf("transaction", stream), next);
     if (entry === undefined) break;
     next = entry.seqnum + 1;

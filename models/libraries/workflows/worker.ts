@@ -156,7 +156,7 @@ export function createWorker(
   /** Runs a function and issues its requests, until it has to wait or has finished. */
   function advance(state: FuzzWorkerState, number: number, first: () => RunProgress, out: Out): void {
     const call = find(state.open, number)!;
-    for (let nextStep = first; ; ) {
+    for (let nextStep = first; ;) {
       let progress: RunProgress;
       try {
         progress = nextStep();

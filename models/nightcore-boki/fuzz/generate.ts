@@ -173,7 +173,7 @@ function drawLoads(draw: Draw, spanNanos: Nanos, isCrowded: boolean): ProgramLoa
   const total = hasWorkflowCrowd
     ? WORK.ofWorkflowCrowd
     : draw.between(isCrowded ? WORK.most : WORK.least, WORK.most);
-  for (let left = total; left > 0; ) {
+  for (let left = total; left > 0;) {
     const isPlain = mix.weights.plain > 0 && draw.chance(0.4);
     const logBook = isPlain ? draw.between(1, mix.plain.logBooks) : LIBRARY_LOGBOOK;
     const operations = drawProgram(draw, mix, logBook, draw.between(1, lengthMax), 1);

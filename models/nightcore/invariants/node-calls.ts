@@ -208,7 +208,7 @@ function activeTimes(
 ): { readonly calls: Map<CallId, Nanos>; readonly workers: Map<ClientId, Nanos> } {
   const calls = new Map([...accepted].map(([id, { sinceNanos }]) => [id, Math.max(sinceNanos, startNanos)]));
   const workers = new Map<ClientId, Nanos>();
-  for (let hasChanged = true; hasChanged; ) {
+  for (let hasChanged = true; hasChanged;) {
     // A caller needs all of its callees, whereas a waiting call needs any one call to free a worker.
     const callees = new Map<ClientId, Nanos>();
     for (const [id, { dueNanos }] of awaited) {

@@ -149,12 +149,7 @@ export type EngineToWorker =
     };
 
 export type NightcoreMessage =
-  | ApplicationMessage
-  | GatewayToEngine
-  | EngineToGateway
-  | LauncherMessage
-  | WorkerToEngine
-  | EngineToWorker;
+  ApplicationMessage | GatewayToEngine | EngineToGateway | LauncherMessage | WorkerToEngine | EngineToWorker;
 
 /** The additional messages on a worker's channel if the runtime has a log. */
 export type LogMessage = OperationMessage | LogAnswer;

@@ -30,14 +30,7 @@ export const FAULT_KINDS = [
 ] as const;
 
 export type CampaignFault =
-  | "crash"
-  | "clientCrash"
-  | "pause"
-  | "partition"
-  | "reset"
-  | "loss"
-  | "delay"
-  | OptionalFault;
+  "crash" | "clientCrash" | "pause" | "partition" | "reset" | "loss" | "delay" | OptionalFault;
 
 /** @internal */
 export const isOptionalFault = (name: string): name is OptionalFault =>

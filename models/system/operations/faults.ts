@@ -45,9 +45,7 @@ export const NODE_FAULTS = ["engine", "storage", "primary"] as const;
 /** The faults that only `bokisim/testing` injects. An `overlap` is a stall during which the restarter re-executes the stalled workflow. */
 export const TEST_FAULTS = ["duplicate", "late", "lag", "overlap", "outage", "pause"] as const;
 export type OperationFaultKind =
-  | (typeof FUNCTION_FAULTS)[number]
-  | (typeof NODE_FAULTS)[number]
-  | (typeof TEST_FAULTS)[number];
+  (typeof FUNCTION_FAULTS)[number] | (typeof NODE_FAULTS)[number] | (typeof TEST_FAULTS)[number];
 
 export interface OperationFault extends OperationPoint {
   readonly kind: OperationFaultKind;

@@ -96,7 +96,7 @@ class Search<Subject extends Case> {
     const { system, scaleNanos } = this.context;
     const slackNanos = SLACK_TIMEOUTS * scaleNanos;
     let best = observe(system, subject);
-    for (let improved = this.spent; this.canGoOn && this.spent < improved + FRUITLESS_MAX; ) {
+    for (let improved = this.spent; this.canGoOn && this.spent < improved + FRUITLESS_MAX;) {
       if (sizeOf(best.subject) <= FAULTS_MIN) break;
       const found = this.attemptEdit(best);
       // A case of the same size is accepted too, because other edits may succeed on it.

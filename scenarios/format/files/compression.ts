@@ -58,7 +58,7 @@ function unzstd(bytes: Buffer, bytesMax: number): Buffer {
   const isPrefixed = !isFrameAt(bytes, 0);
   const parts: Buffer[] = [];
   let total = 0;
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     if (isPrefixed) at += PREFIX_BYTES;
     const { end, hasChecksum } = frameAt(bytes, at);
     const blocks: Buffer[] = [];
@@ -95,7 +95,7 @@ function frameAt(bytes: Buffer, start: number): { readonly end: number; readonly
   const singleSegment = (flags >> 5) & 1;
   const hasChecksum = (flags & 4) !== 0;
   let at = start + 6 - singleSegment + [0, 1, 2, 4][flags & 3]! + [singleSegment, 2, 4, 8][flags >> 6]!;
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     const header = bytes.readUIntLE(within(at + 3) - 3, 3);
     const isRun = ((header >> 1) & 3) === 1;
     isLast = (header & 1) === 1;

@@ -10,8 +10,7 @@ import { ScenarioError } from "../problems.ts";
 export type NamedTexts = Readonly<Record<string, string>>;
 
 export type Named<Content> =
-  | { readonly ok: true; readonly content: Content }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly content: Content } | { readonly ok: false; readonly reason: string };
 
 export class NamedFiles {
   /** The files that have been read so far. */

@@ -30,7 +30,7 @@ export function csvRows(text: string, delimiter: string): CsvRow[] {
   const lines = text.replace(/^\ufeff/, "").split(/\r\n?|\n/);
   const rows: CsvRow[] = [];
   let hasHeader = false;
-  for (let first = 0; first < lines.length; ) {
+  for (let first = 0; first < lines.length;) {
     const alone = fileAccess.csvCells(lines[first]!, delimiter);
     const continued = alone.isOpen ? continuedRow(lines, first, delimiter, hasHeader) : undefined;
     const { cells, isOpen, isMalformed } = continued ?? alone;

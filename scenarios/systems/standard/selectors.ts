@@ -12,8 +12,7 @@ export interface Population extends FaultTargets {
 }
 
 export type SelectorRead =
-  | { readonly ok: true; readonly selector: Selector }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly selector: Selector } | { readonly ok: false; readonly reason: string };
 
 const GROUP = /^(?:(all|any [1-9]\d*|any) )?(.+)$/;
 

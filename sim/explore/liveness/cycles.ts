@@ -66,7 +66,7 @@ export function repeatableSteps({ moves, parts, bounds }: Space): Set<StepResult
   for (const { results } of moves.all)
     for (const step of results)
       if (step.events === NONE && step.crashed.length === 0 && isFree(step)) steps.push(step);
-  for (let before = Number.POSITIVE_INFINITY; steps.length < before; ) {
+  for (let before = Number.POSITIVE_INFINITY; steps.length < before;) {
     before = steps.length;
     const sent = new Set(steps.flatMap((step) => step.sent.map((id) => parts.flights.entries[id]!.head)));
     steps = steps.filter(({ input }) => parts.inputs.entries[input]!.kind !== "message" || sent.has(input));

@@ -181,7 +181,7 @@ export class CoreSharing {
   }
 
   private integrate(fromNanos: Nanos, untilNanos: Nanos, progresses: boolean, counts: boolean): void {
-    for (let from = fromNanos; from < untilNanos; ) {
+    for (let from = fromNanos; from < untilNanos;) {
       const until = Math.min(untilNanos, this.nextStepEnd(from));
       this.share(from);
       if (progresses) for (const lane of this.state.lanes) this.progress(lane, from, until);

@@ -82,7 +82,7 @@ describe("a mistake in a function ends the test and points at its line", () => {
 
   test("a loop that waits for the clock", async () => {
     async function f() {
-      for (const until = Date.now() + 5; Date.now() < until; );
+      for (const until = Date.now() + 5; Date.now() < until;);
     }
     expect((await reportOf(runOnce({ f }, tolerant))).source).toContain("until");
   });

@@ -70,7 +70,7 @@ const GENERATORS = { ...api, sleep: (micros) => api.sleep(1_000 * micros) };
 function* generatorOf(name, n) {
   const requests = ALL_OPERATIONS[name](n);
   try {
-    for (let step = requests.next(); ; ) {
+    for (let step = requests.next(); ;) {
       if (step.done) return step.value;
       const [method, ...given] = step.value;
       step = requests.next(yield* GENERATORS[method](...given));
@@ -84,7 +84,7 @@ function* generatorOf(name, n) {
 async function promiseOf(context, name, n) {
   const requests = ALL_OPERATIONS[name](n);
   try {
-    for (let step = requests.next(); ; ) {
+    for (let step = requests.next(); ;) {
       if (step.done) return step.value;
       const [method, ...given] = step.value;
       step = requests.next(

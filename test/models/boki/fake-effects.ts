@@ -24,8 +24,7 @@ interface Sent {
 
 /** A timer's latest setting: either a delay, or the interval and phase of a periodic tick. */
 export type SetTimer =
-  | { readonly afterNanos: Nanos }
-  | { readonly periodNanos: Nanos; readonly phaseNanos: Nanos };
+  { readonly afterNanos: Nanos } | { readonly periodNanos: Nanos; readonly phaseNanos: Nanos };
 
 interface Operation {
   readonly name: string;

@@ -69,7 +69,7 @@ describe("MongoDB", () => {
         throw new WriteConflict("conflict");
       });
       expect(() => {
-        for (let step = steps.next(); !step.done; )
+        for (let step = steps.next(); !step.done;)
           step = steps.next(
             (step.value.op === "now" ? (7 + attempts * attemptSeconds) * SECOND : undefined) as never,
           );

@@ -97,7 +97,7 @@ test.each([
   const steps = ask("tables", "get", { table: "t", key: "a" });
   const waits = [];
   expect(() => {
-    for (let request = steps.next().value; ; ) {
+    for (let request = steps.next().value; ;) {
       if (request.op === "sleep") waits.push(request.nanos / SECOND);
       request = steps.next(request.op === "choose" ? choose(request.options) : { output: THROTTLED }).value;
     }

@@ -10,7 +10,7 @@ const PRODUCER = { shards: 4, size: 100, interval: 8 * MILLISECOND, messages: 0 
 function sleepBeforePush(known: unknown, share: number): number {
   const steps = produceToLog(PRODUCER, known);
   let nanos = 0;
-  for (let step = steps.next(); step.done !== true && step.value.op !== "append"; ) {
+  for (let step = steps.next(); step.done !== true && step.value.op !== "append";) {
     const { value: request } = step;
     if (request.op === "sleep") nanos += request.nanos;
     step = steps.next(request.op === "choose" ? Math.floor(share * request.options) : 0);

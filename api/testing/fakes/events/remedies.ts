@@ -22,12 +22,7 @@ export const KEEPS_DELAYS = "functions keep their delays";
 /** A listener that gets its events in its function, even if that function's own call invokes it. */
 export type WakingListener = `${string} wakes its function`;
 type Remedy =
-  | typeof PROMISES
-  | typeof STREAMS
-  | typeof LISTENERS
-  | typeof CONSTRUCTORS
-  | ListRemedy
-  | WakingListener;
+  typeof PROMISES | typeof STREAMS | typeof LISTENERS | typeof CONSTRUCTORS | ListRemedy | WakingListener;
 
 /** A test gets these only if no other remedy helps, so that released replays keep their operations. */
 const isLastResort = (remedy: Remedy): boolean =>

@@ -230,7 +230,7 @@ export function reachOf(
   let workMax = Math.min(WORK_MAX, budget);
   // A step's level grows with the branching on its path, so a chain of helpers comes before a table or a library.
   const levels: Step[][] = [];
-  for (let level = 0; reach.work < workMax; ) {
+  for (let level = 0; reach.work < workMax;) {
     for (const step of next)
       (levels[level + Math.ceil(Math.log2(next.length + step.size))] ??= []).push(step);
     next = [];

@@ -88,7 +88,7 @@ describe("faults", () => {
   function reduced(subject: LogCase, fails: (of: LogCase) => boolean): LogCase {
     let best = subject;
     const tried = new Set<string>();
-    for (let before: LogCase | undefined; before !== best; ) {
+    for (let before: LogCase | undefined; before !== best;) {
       before = best;
       for (const pass of simplerCases) {
         const candidates = pass(best);

@@ -30,8 +30,7 @@ const ENGINE = 4;
  * records back.
  */
 type Happening =
-  | { readonly tags: readonly number[] }
-  | { readonly trimmedTag: number; readonly back: number };
+  { readonly tags: readonly number[] } | { readonly trimmedTag: number; readonly back: number };
 
 interface Known {
   readonly seqnum: number;

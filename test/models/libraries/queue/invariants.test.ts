@@ -222,7 +222,7 @@ test("a round-robin consumer drains all shards, unlike consumers pinned to some 
         // A separate client, with a different shard order.
         let others = world.run(openQueue(1, shards));
         const taken: unknown[] = [];
-        for (let more = true; more; ) {
+        for (let more = true; more;) {
           const { queue, popped } = world.run(popFrom(others));
           others = queue;
           more = popped !== undefined;

@@ -162,7 +162,7 @@ test("each message goes to one pop, in log order, with any consumers and any los
         // of the log.
         for (let consumer = 0; consumer < consumers; consumer++)
           while (results[consumer] !== undefined) go(consumer);
-        for (let empty = 0; empty < 2; ) if (go(0)) empty++;
+        for (let empty = 0; empty < 2;) if (go(0)) empty++;
         const inOrder = taken.toSorted((a, b) => a.by - b.by).map(({ entry }) => entry.record.value);
         expect(inOrder).toEqual(Array.from({ length: pushed }, (_, i) => i + 1));
       },

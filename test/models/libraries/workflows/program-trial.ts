@@ -39,7 +39,7 @@ export function runPrograms(seed: number, settings: Partial<WorkflowSettings>, p
     }
     world.finish();
     crashes = -1;
-    for (let restarted: unknown = 1; restarted !== 0; ) {
+    for (let restarted: unknown = 1; restarted !== 0;) {
       const round = world.call("Restarter.Run");
       world.finish();
       restarted = round.output;

@@ -90,7 +90,7 @@ class Walk {
     arrivals = 1,
   ): void {
     const { application, found } = this;
-    for (let at = pc; at < until; ) {
+    for (let at = pc; at < until;) {
       const step = code[at]!;
       at++;
       switch (step.op) {

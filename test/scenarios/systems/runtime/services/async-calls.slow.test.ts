@@ -28,7 +28,7 @@ function expected(system: Runtime, { warmup, end, sleep, alwaysFails, pause, cra
   const counts = { succeeded: 0, unsuccessful: 0, retrying: 0, retries: 0 };
   for (let arrival = 10; arrival < end; arrival += 10) {
     const waits = system === "lambda" ? [60, 120] : [];
-    for (let start = arrival, since = arrival, hasFailed = false; ; ) {
+    for (let start = arrival, since = arrival, hasFailed = false; ;) {
       const timesOut = pause[0] < start && start < pause[1];
       let finish = timesOut ? start : start + sleep;
       // The gateway also holds the calls that wait for a retry.
