@@ -34,7 +34,7 @@ export async function run(options: Options): Promise<Row[]> {
   );
 }
 
-/** Bundles bokisim's program as the package is bundled, because Node 20 cannot run TypeScript. */
+/** Bundles bokisim's program as the package is bundled, so that the benchmark measures what users run. */
 async function bundle(): Promise<string> {
   // The type checker skips folders whose names start with a dot.
   const dir = join(BUILD, ".echo");
@@ -42,7 +42,7 @@ async function bundle(): Promise<string> {
     input: join(import.meta.dirname, "echo-bokisim.ts"),
     platform: "node",
     checks: { eval: false, bundlerTimings: false },
-    transform: { target: "node20" },
+    transform: { target: "node26" },
     output: { dir, cleanDir: true },
   });
   return join(dir, "echo-bokisim.js");

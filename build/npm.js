@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * Builds dist/ before npm packs. This file is JavaScript, because it may run on the system's Node 20.
+ * Builds dist/ before npm packs. This file is JavaScript, so that an unsupported Node can finish `npm ci`.
  *
  * For a git URL, npm packs in a temporary clone and runs no `prepack`. A `prepare` script would run there,
  * but npm warns everyone who installs a package that has one, so `postprepare` does the work.

@@ -37,7 +37,7 @@ export function placed(
           return readFileSync(id.replace(/node\.js$/, "browser.js"), "utf8");
         if (/piscina\/dist\/worker\.js$/.test(place)) {
           if (!PISCINA_REQUIRES.test(code)) this.error("piscina has changed how it loads modules");
-          // piscina then falls back to import(). Node 20 aborts if it exits while a thread is loading an ES
+          // piscina then falls back to import(). Node can abort if it exits while a thread is loading an ES
           // module with require().
           return code.replace(PISCINA_REQUIRES, "throw new Error();");
         }

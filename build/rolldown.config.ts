@@ -29,7 +29,7 @@ const options: RolldownOptions = {
   ],
   // The histogram library uses eval() in its encoder, which bokisim never calls.
   checks: { eval: false, bundlerTimings: false },
-  transform: { target: "node20", define: { BUILT_OF: JSON.stringify(codeHash(process.cwd())) } },
+  transform: { target: "node26", define: { BUILT_OF: JSON.stringify(codeHash(process.cwd())) } },
   // Tree shaking removes more from the ES module build.
   resolve: { alias: { sucrase: "sucrase/dist/esm/index.js" } },
   output: {

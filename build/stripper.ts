@@ -1,5 +1,5 @@
 /**
- * Shrinks sucrase, which strips types from programs for the play page and on old versions of Node: drops unused
+ * Shrinks sucrase, which strips types from programs for the play page and where Node cannot: drops unused
  * parts and minifies.
  */
 

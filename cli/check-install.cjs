@@ -1,33 +1,32 @@
 "use strict";
 /**
- * Explains why a clone cannot run its TypeScript source. npm scripts start with this file, instead of having a
- * `pre` script, because npm skips those too if `ignore-scripts` is set.
+ * Explains why bokisim cannot start. npm scripts start with this file, instead of having a `pre` script, because npm
+ * skips those if `ignore-scripts` is set. It uses only old syntax, so that an unsupported Node can print the message.
  */
 
-const { existsSync } = require("node:fs");
-const { join } = require("node:path");
-
-const MODULES = join(__dirname, "..", "node_modules");
+var NODE_NEEDED = 26;
 
 /** @returns {string | undefined} */
-function installProblem() {
-  if (!existsSync(MODULES)) return "This clone of bokisim has no dependencies yet. Run `npm ci` in it.";
-  if (process.features.typescript) return undefined;
-  const problem = `Node ${process.versions.node} cannot run the TypeScript source of bokisim.`;
-  if (existsSync(join(MODULES, "node")) && !existsSync(join(MODULES, "node", "bin"))) {
-    return `${problem}
-The install script of the package "node" installs a newer Node in the clone, but it was skipped, for example by --ignore-scripts.
-Run that script alone with \`npm rebuild node --ignore-scripts=false\`, or use Node 24 or newer.`;
-  }
-  return `${problem} Run \`npm ci\` and then \`npx bokisim\` in the clone. npx uses the Node that npm ci installs.`;
+function versionProblem() {
+  var found = process.versions.node;
+  if (Number(found.split(".")[0]) >= NODE_NEEDED) return undefined;
+  return ["bokisim needs Node", NODE_NEEDED, "or newer, and this is Node", found].join(" ");
 }
 
-exports.installProblem = installProblem;
+/** @returns {string | undefined} */
+function cloneProblem() {
+  var modules = require("node:path").join(__dirname, "..", "node_modules");
+  if (!require("node:fs").existsSync(modules))
+    return "This clone of bokisim has no dependencies yet. Run `npm ci` in it.";
+  if (process.features.typescript) return undefined;
+  return "This Node cannot run the TypeScript source of bokisim. Remove --no-strip-types from NODE_OPTIONS, or use a build of Node that strips types.";
+}
 
-if (require.main === module) {
-  const problem = installProblem();
-  if (problem !== undefined) {
-    console.error(problem);
-    process.exitCode = 2;
-  }
+exports.versionProblem = versionProblem;
+exports.cloneProblem = cloneProblem;
+
+var problem = require.main === module ? versionProblem() || cloneProblem() : undefined;
+if (problem !== undefined) {
+  console.error(problem);
+  process.exitCode = 2;
 }

@@ -4,12 +4,11 @@
  * The `bokisim` command. It uses only old syntax, so that an unsupported Node can print the required version.
  */
 
-var NODE_NEEDED = 20;
-var found = process.versions.node;
+var problem = require("./check-install.cjs").versionProblem();
 
-if (Number(found.split(".")[0]) >= NODE_NEEDED) {
+if (problem === undefined) {
   require("./start.cjs");
 } else {
-  console.error(["bokisim needs Node", NODE_NEEDED, "or newer, and this is Node", found].join(" "));
+  console.error(problem);
   process.exitCode = 2;
 }

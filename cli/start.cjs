@@ -25,7 +25,7 @@ if (canRunSource || existsSync(built)) {
   });
 } else {
   const problem = isClone
-    ? require("./check-install.cjs").installProblem()
+    ? require("./check-install.cjs").cloneProblem()
     : "This copy of bokisim was installed without being built, for example from a folder or by yarn from git.";
   console.error(`${problem}\n${INSTALL_ADVICE}`);
   process.exitCode = 2;

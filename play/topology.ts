@@ -4,7 +4,6 @@ import type { Presentation } from "../models/system/presentation.ts";
 import type { Running } from "../models/system/run/running.ts";
 import { nameOf } from "../scenarios/tracing/paths.ts";
 import type { Address } from "../sim/machine.ts";
-import { groupBy } from "../sim/structures/group-by.ts";
 import type { NodeInfo } from "./protocol.ts";
 
 export interface Topology {
@@ -17,7 +16,7 @@ export interface Topology {
 
 export function topologyOf(running: Running): Topology {
   const { processes } = running.simulation;
-  const groups = [...groupBy(processes, ({ address }) => nameOf(running, address))];
+  const groups = [...Map.groupBy(processes, ({ address }) => nameOf(running, address))];
   const nodeOf: number[] = [];
   for (const [node, [, members]] of groups.entries())
     for (const { address } of members) nodeOf[address] = node;
@@ -35,7 +34,7 @@ export function topologyOf(running: Running): Topology {
 
 /** Returns the nodes of each column, from left to right. */
 export function columnsOf(nodes: readonly NodeInfo[], { columns = [["client"]] }: Presentation): number[][] {
-  const byRole = groupBy([...nodes.keys()], (node) => nodes[node]!.role);
+  const byRole = Map.groupBy([...nodes.keys()], (node) => nodes[node]!.role);
   const take = (role: string): number[] => {
     const taken = byRole.get(role) ?? [];
     byRole.delete(role);

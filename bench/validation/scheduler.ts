@@ -8,7 +8,6 @@ import { read } from "../../build/docs/markdown.ts";
 import { runReplication } from "../../experiments/replication/replication.ts";
 import type { ReplicationResult } from "../../experiments/replication/replication-result.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../sim/units.ts";
 import { arrivalsOf, type RequestType, WORKLOADS } from "./scheduler-workloads.ts";
 
@@ -35,7 +34,7 @@ export const factorsOf = ({ linuxNanos, simulatedNanos }: ComparedClass): number
 
 export function compareWithLinux(): ComparedClass[] {
   const { data } = Papa.parse<Row>(read("data/scheduler/linux.csv"), { header: true, skipEmptyLines: true });
-  return [...groupBy(data, ({ point }) => point)].flatMap(([workload, rows]) => {
+  return [...Map.groupBy(data, ({ point }) => point)].flatMap(([workload, rows]) => {
     const { operations, events } = replay(rows[0]!);
     const requests = rows.reduce((sum, { count }) => sum + Number(count), 0);
     return rows.map((row): ComparedClass => {

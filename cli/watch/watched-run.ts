@@ -4,14 +4,13 @@
  */
 
 import { once } from "node:events";
-// Not a named import, which would fail on Node 20 because that version has no compile cache.
-import nodeModule from "node:module";
+import { enableCompileCache } from "node:module";
 
 // A message and the parent's exit can arrive while the code is loading.
 const request = once(process, "message");
 process.on("disconnect", () => process.exit());
 
-nodeModule.enableCompileCache?.();
+enableCompileCache();
 const [{ runProcess }, { scenarioServices }, { onRead }] = await Promise.all([
   import("../main.ts"),
   import("../scenarios.ts"),

@@ -8,7 +8,6 @@ import { predicatesOf } from "../../models/system/invariant-forms.ts";
 import { oneLine } from "../../models/system/user-code/user-code-error.ts";
 import { counted } from "../../sim/counts.ts";
 import type { Coverage, SearchResult } from "../../sim/explore/result.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import type { Spelling } from "./choices.ts";
 import { BOUND_OF, type FaultsLeftOut } from "./left-out.ts";
 import type { ExplorePlan } from "./plan.ts";
@@ -142,7 +141,7 @@ export function assumptionsOf(
     const names = Object.keys(timers).filter((name) => timers[name] === wanted);
     // Numbered timers, such as one for each thread, are listed once.
     const stemOf = (name: string): string => name.replace(/\d+$/, "N");
-    return [...groupBy(names, stemOf)].map(([stem, own]) => (own.length > 1 ? stem : own[0])).join(", ");
+    return [...Map.groupBy(names, stemOf)].map(([stem, own]) => (own.length > 1 ? stem : own[0])).join(", ");
   };
   const [prompt, never] = [timersOf("prompt"), timersOf("never")];
   return [

@@ -8,7 +8,6 @@ import { InputError } from "../../scenarios/format/input-error.ts";
 import { EXCEPTION, STUCK } from "../../sim/explore/model.ts";
 import type { Counterexample, Progress } from "../../sim/explore/result.ts";
 import { lengthOf } from "../../sim/explore/schedule.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { assumptionsOf, warningsOf } from "./caveats.ts";
 import type { Spelling } from "./choices.ts";
 import { faultsLeftOut } from "./left-out.ts";
@@ -58,7 +57,7 @@ export function runExploration(
     faults,
     ...(plan !== requested && { requestedWorkload: requested.subject.workload }),
     processes: Object.fromEntries(
-      [...groupBy(servers, ({ role }) => role)].map(([role, { length }]) => [role, length]),
+      [...Map.groupBy(servers, ({ role }) => role)].map(([role, { length }]) => [role, length]),
     ),
     invariants,
     reductions,

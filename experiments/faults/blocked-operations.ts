@@ -9,7 +9,6 @@
 
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import type { Fault } from "../../sim/faults/fault.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import { type EndedRun, type FollowEffort, follow } from "./follow.ts";
 import type { Pending } from "./pending-operations.ts";
@@ -54,8 +53,8 @@ export function watchBlocked(
     const control = runControl(withoutDrops(scenario), endNanos);
     // The two runs differ in timing, so another cause blocks their operations at slightly different times.
     const marginNanos = Math.max(0, ...simulation.recorder.results().map(({ maxNanos }) => maxNanos));
-    const anyway = groupBy(follow(control, pendingIn(control), EFFORT), ({ name }) => name);
-    const counts = [...groupBy(waiting, ({ name }) => name)].flatMap(([name, own]) => {
+    const anyway = Map.groupBy(follow(control, pendingIn(control), EFFORT), ({ name }) => name);
+    const counts = [...Map.groupBy(waiting, ({ name }) => name)].flatMap(([name, own]) => {
       const firstNanos = (anyway.get(name) ?? []).reduce(
         (min, each) => Math.min(min, each.startNanos),
         Infinity,

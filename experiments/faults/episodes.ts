@@ -3,7 +3,6 @@
  * effects cannot be separated.
  */
 
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { hasNotRecovered, type Impact } from "../result/impact.ts";
 import type { FaultPeriodResult } from "../result/result.ts";
 
@@ -15,7 +14,7 @@ export interface Episode {
 
 /** Returns the episodes in time order. */
 export function episodesOf(periods: readonly FaultPeriodResult[]): Episode[] {
-  const groups = groupBy(
+  const groups = Map.groupBy(
     periods.toSorted((a, b) => a.fromNanos - b.fromNanos),
     ({ replication, togetherFromNanos }, i) =>
       togetherFromNanos === undefined ? i : `${replication} ${togetherFromNanos}`,

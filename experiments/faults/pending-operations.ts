@@ -6,7 +6,6 @@ import type { Running } from "../../models/system/run/running.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
 import type { OperationId } from "../../sim/machine.ts";
 import type { Simulation } from "../../sim/simulation.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import type { UnsuccessfulStarts } from "../result/time-bins.ts";
 
@@ -101,13 +100,13 @@ export const agesOf = (
   { nowNanos }: Simulation,
   waiting: Pending,
 ): { operation: string; agesNanos: Nanos[] }[] =>
-  [...groupBy(waiting, ({ name }) => name)].map(([operation, own]) => ({
+  [...Map.groupBy(waiting, ({ name }) => name)].map(([operation, own]) => ({
     operation,
     agesNanos: own.map(({ startNanos }) => nowNanos - startNanos),
   }));
 
 export const countsOf = (names: readonly string[]): [name: string, count: number][] =>
-  [...groupBy(names, (name) => name)].map(([name, all]) => [name, all.length]);
+  [...Map.groupBy(names, (name) => name)].map(([name, all]) => [name, all.length]);
 
 /**
  * Counts the operations pending at the end: `stuck` if their function is still waiting, `lost` if it was

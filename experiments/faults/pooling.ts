@@ -1,6 +1,5 @@
 /** Pools the occurrences of a recurring fault, which may each be too short to show what they show together. */
 
-import { groupBy } from "../../sim/structures/group-by.ts";
 import type { Impact } from "../result/impact.ts";
 import type { Attributed, Period } from "./attribution.ts";
 import type { Compared } from "./effects.ts";
@@ -21,7 +20,7 @@ export function pooled(
       const impact = impacts.find((each) => each.operation === own.operation && each.unchanged === false);
       return impact === undefined || togetherFromNanos !== undefined ? [] : { impact, period: periods[i]! };
     });
-    for (const group of groupBy(unclear, ({ period }) => period.fault).values()) {
+    for (const group of Map.groupBy(unclear, ({ period }) => period.fault).values()) {
       if (group.length === 1) continue;
       const faults = group.map(({ period }) => period);
       const within = (all: readonly Attempt[]): Attempt[] =>

@@ -1,7 +1,6 @@
 /** Summarises what all faults of a run did to each operation. Every command reads its fault metrics from here. */
 
 import { sum } from "../../sim/metrics/sum.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import {
   affectedNanos,
   baselineOf,
@@ -34,7 +33,7 @@ export function summariseService(periods: readonly FaultPeriodResult[]): Service
         faultsLast: own.every(lastsToEnd),
       })),
   );
-  const groups = groupBy(impacts, ({ replication, impact }) => `${replication} ${impact.operation}`);
+  const groups = Map.groupBy(impacts, ({ replication, impact }) => `${replication} ${impact.operation}`);
   return [...groups.values()].map((all): ServiceResult => {
     const affected = all.filter(({ impact }) => isAffected(impact));
     const unrecovered = all.find(({ impact }) => hasNotRecovered(impact));

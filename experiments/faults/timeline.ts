@@ -3,7 +3,6 @@
 import type { Running } from "../../models/system/run/running.ts";
 import type { OperationId } from "../../sim/machine.ts";
 import { firstWhere } from "../../sim/structures/binary-search.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { sortedNanos } from "../../sim/structures/radix-sort.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import { activeWithin } from "../inputs/demand.ts";
@@ -76,7 +75,7 @@ export function timelinesOf(
   clientStopOf: (operation: Pending[number]) => Nanos | undefined = () => undefined,
 ): Timeline[] {
   const ended = new Map(recorder.results().map((stats) => [stats.name, stats]));
-  const pending = groupBy(counted, ({ name }) => name);
+  const pending = Map.groupBy(counted, ({ name }) => name);
   return [...new Set([...ended.keys(), ...recorder.pending().map(({ name }) => name)])].map((operation) => {
     const { completedAtNanos = [], latenciesNanos = [], failures = [] } = ended.get(operation) ?? {};
     // Completions are recorded in step order, which differs slightly from time order.

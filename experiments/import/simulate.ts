@@ -13,7 +13,6 @@ import { hasAllArrivals, type Recording } from "../../scenarios/import/recording
 import { serviceStation } from "../../scenarios/import/resources/stations.ts";
 import { connectionsText, runSizeOf, SECONDS_MAX } from "../../scenarios/import/scenario-yaml.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { SECOND } from "../../sim/units.ts";
 import { buildReplication } from "../replication/build.ts";
 
@@ -91,7 +90,7 @@ async function simulateRecording(
 ): Promise<SimulatedRecording> {
   const { application, recordings } = imported;
   const recording = recordings[index]!;
-  const byEntry = groupBy(recording.requests, ({ entry }) => operationKey(entry));
+  const byEntry = Map.groupBy(recording.requests, ({ entry }) => operationKey(entry));
   const traces = application.requests.map((request) =>
     [...new Set(request.traces.map(({ entry }) => operationKey(entry)))].flatMap(
       (key) => byEntry.get(key) ?? [],
@@ -126,7 +125,7 @@ async function simulateRecording(
   const runs: Ended[][] = [];
   for (let seed = 1; seed <= Math.max(1, Math.round(wanted / (seconds * perSecond))); seed++)
     runs.push(await run(scenario, seed, warmupSeconds * SECOND, signal));
-  const simulated = groupBy(runs.flat(), ({ operation }) => operation);
+  const simulated = Map.groupBy(runs.flat(), ({ operation }) => operation);
   const compared = (recorded: readonly RecordedRequest[], operation: string): Compared => ({
     recorded: outcomesOf(recorded.map((each) => ({ nanos: warmLatencyOf(each), failed: each.failed }))),
     simulated: outcomesOf(recorded.length === 0 ? [] : (simulated.get(operation) ?? [])),

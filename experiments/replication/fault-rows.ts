@@ -3,7 +3,6 @@
 import { systemOf } from "../../models/registry.ts";
 import type { FaultRole } from "../../models/system/fault-roles.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { isClient } from "../faults/callers.ts";
 import { buildReplication } from "./build.ts";
@@ -57,7 +56,7 @@ export function faultRows({ scenario, seed, atNanos }: RowsTask): FaultRow[] {
   });
   const rank = ({ role }: FaultRow): number =>
     dynamic.includes(role) ? dynamic.indexOf(role) : dynamic.length;
-  return [...groupBy(rows, ({ role }) => role).values()].map(firstBusy).sort((a, b) => rank(a) - rank(b));
+  return [...Map.groupBy(rows, ({ role }) => role).values()].map(firstBusy).sort((a, b) => rank(a) - rank(b));
 }
 
 /** A fault of a spare or of an idle worker would make its whole role look harmless. */

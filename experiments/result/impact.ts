@@ -1,7 +1,6 @@
 /** The impact of a fault on one operation, as `result.json` stores it (docs/reference/results.md). */
 
 import { sum } from "../../sim/metrics/sum.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import type { Nanos } from "../../sim/units.ts";
 
 /** The smallest relative changes that count as an effect: for the median and the throughput, and for the p99. */
@@ -214,7 +213,7 @@ export const partialLossesOf = ({ losses = [], during, baseline }: Impact): Loss
 export function partialOutageIn(impacts: readonly Impact[]): PartialOutage | undefined {
   const each = impacts.map(partialLossesOf).filter(({ length }) => length > 0);
   const losses = each.flat();
-  const worst = [...groupBy(losses, ({ kind }) => kind).values()].sort(
+  const worst = [...Map.groupBy(losses, ({ kind }) => kind).values()].sort(
     (a, b) => lostNanosOf(b) - lostNanosOf(a),
   )[0]?.[0];
   if (worst === undefined || worst.kind === "outage") return undefined;

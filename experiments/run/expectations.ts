@@ -10,7 +10,6 @@ import {
 } from "../../scenarios/format/metrics.ts";
 import type { Expectation, InstanceMetric } from "../../scenarios/format/scenario.ts";
 import { sum } from "../../sim/metrics/sum.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { serviceIn } from "../faults/service.ts";
 import type {
   DeadlineResult,
@@ -132,7 +131,7 @@ export function measureFaults(
   if (service.length === 0) return null;
   if (metric === "recovery" && (faults!.periods.length === 0 || isLowerBound(service, { operation, metric })))
     return null;
-  const byOperation = [...groupBy(service, (each) => each.operation).values()].map((own) =>
+  const byOperation = [...Map.groupBy(service, (each) => each.operation).values()].map((own) =>
     own.flatMap((each) => faultMetricOf(each, metric) ?? []),
   );
   if (byOperation.flat().length === 0) return null;

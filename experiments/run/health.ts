@@ -4,7 +4,6 @@
  */
 
 import { mean, sum } from "../../sim/metrics/sum.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { serviceIn } from "../faults/service.ts";
 import type {
   AsyncCallResult,
@@ -133,7 +132,7 @@ function asyncFailuresIn(runs: readonly RunHealth[]): AsyncFailuresFinding | und
   const unsuccessful = (calls: readonly AsyncCallResult[]): number =>
     sum(calls.map(({ failed, lost, retrying }) => failed + lost + retrying));
   const all = runs.flatMap(({ asyncCalls = [] }) => asyncCalls);
-  const affected = [...groupBy(all, ({ target }) => target)]
+  const affected = [...Map.groupBy(all, ({ target }) => target)]
     .filter(([, calls]) => unsuccessful(calls) > 0)
     .sort(([, a], [, b]) => unsuccessful(b) - unsuccessful(a));
   if (affected.length === 0) return undefined;
@@ -224,7 +223,7 @@ function serviceFinding(
   const worst = alike.find(({ operation }) => operation === name)!;
   const own = service.filter(({ operation }) => operation === worst.operation);
   const known = own.flatMap(({ availability }) => availability ?? []);
-  const byOperation = groupBy(bad, ({ operation }) => operation);
+  const byOperation = Map.groupBy(bad, ({ operation }) => operation);
   const [longest] = bad.toSorted((a, b) => b.outageNanos - a.outageNanos);
   return {
     kind,

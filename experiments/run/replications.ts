@@ -5,7 +5,6 @@ import { InputError } from "../../scenarios/format/input-error.ts";
 import type { AnyScenario, ScenarioSource } from "../../scenarios/format/scenario.ts";
 import { shellWord } from "../../scenarios/format/shell-word.ts";
 import { loadedPrograms } from "../../scenarios/programs/programs.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import type { ReplicationResult } from "../replication/replication-result.ts";
 import type { ReplicationProgress, ReplicationSpec } from "../replication/spec.ts";
 import { reuseRelated } from "../reuse/related-runs.ts";
@@ -133,7 +132,7 @@ export async function runUntilStopped(
  * them from both ends. The longest then never starts last, when it would leave the other cores idle.
  */
 function startOrder(runs: readonly Run[], jobs: number): number[] {
-  const variants = [...groupBy([...runs.keys()], (i) => runs[i]!.variant).values()];
+  const variants = [...Map.groupBy([...runs.keys()], (i) => runs[i]!.variant).values()];
   if (jobs === 1) return variants.flat();
   return variants.flatMap((_, i) => variants.at(i % 2 === 0 ? i / 2 : -(i + 1) / 2)!);
 }

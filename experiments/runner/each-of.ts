@@ -1,6 +1,5 @@
 /** `p-map` with graceful cancellation. `p-map` itself settles while its mappers are still running. */
 
-import { setMaxListeners } from "node:events";
 import { setImmediate } from "node:timers/promises";
 import pMap from "p-map";
 
@@ -17,8 +16,6 @@ export async function eachOf<Item>(
 ): Promise<void> {
   const failure = new AbortController();
   const stop = AbortSignal.any([failure.signal, ...(signal === undefined ? [] : [signal])]);
-  // Node 20 warns above ten listeners, and a queue runs hundreds of items at a time.
-  setMaxListeners(0, stop);
   async function* untilStopped(): AsyncGenerator<Item> {
     if (stop.aborted) return;
     for (const item of items) {

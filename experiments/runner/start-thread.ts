@@ -1,7 +1,6 @@
 /** Starts simulation threads. */
 
-// A default import, because Node 20 has no compile cache and a named import of a missing export fails.
-import nodeModule from "node:module";
+import { createRequire, enableCompileCache, flushCompileCache, getCompileCacheDir } from "node:module";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
@@ -36,9 +35,9 @@ export function startThread<Task, Result>(module: URL): Piscina<Task, Result> {
  */
 function compileFor(module: URL): void {
   if (!module.pathname.endsWith(".ts")) return;
-  nodeModule.enableCompileCache?.();
-  nodeModule.createRequire(module)(fileURLToPath(module));
-  nodeModule.flushCompileCache();
+  enableCompileCache();
+  createRequire(module)(fileURLToPath(module));
+  flushCompileCache();
 }
 
 /**
@@ -46,8 +45,8 @@ function compileFor(module: URL): void {
  * to a third. If the cache is not writable, they only start more slowly.
  */
 export function compiledEnvironment(): NodeJS.ProcessEnv {
-  nodeModule.enableCompileCache?.();
+  enableCompileCache();
   // Node appends a version-specific folder to the cache path, so workers get the parent directory.
-  const directory = nodeModule.getCompileCacheDir?.();
+  const directory = getCompileCacheDir();
   return directory === undefined ? process.env : { ...process.env, NODE_COMPILE_CACHE: dirname(directory) };
 }

@@ -2,7 +2,6 @@
 
 import { definitionOf } from "../../scenarios/format/metrics.ts";
 import { mean } from "../../sim/metrics/sum.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import { costliestOperation, serviceOf } from "../compare/fault-costs.ts";
 import { CHANGE_MIN } from "../result/impact.ts";
@@ -51,7 +50,7 @@ const MEDIAN_LEAD = 1.25;
 /** Returns the cells that have a finished run, in the order of the points. */
 export function faultCells({ points, faults }: SweepResult, chosen?: ChosenMetric): FaultCell[] {
   const finished = points.filter((point) => runsAt(point).length > 0);
-  return [...groupBy(finished, ({ values }) => values.at(-3) ?? "")].flatMap(([variant, own]) => {
+  return [...Map.groupBy(finished, ({ values }) => values.at(-3) ?? "")].flatMap(([variant, own]) => {
     const [main = ""] = mainOperations([own.flatMap(runsAt)]);
     return own.map((point): FaultCell => {
       const operation = chosen?.operation ?? costliestOperation(runsAt(point), main);

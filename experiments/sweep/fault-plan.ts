@@ -9,7 +9,6 @@ import { parseQuantity, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { shellWord } from "../../scenarios/format/shell-word.ts";
 import { loadedPrograms } from "../../scenarios/programs/programs.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { activeWithin, demandFor } from "../inputs/demand.ts";
 import { hasFaults, hasInvariants, knownOperations } from "../inputs/system-queries.ts";
@@ -82,7 +81,7 @@ export async function faultPlan(subject: Subject, options: SweepOptions): Promis
   const isChosen = (names: readonly string[], name: string): boolean =>
     names.length === 0 || names.includes(name);
   const points = panels.flatMap((panel) =>
-    [...groupBy(panel.bySeed.flat(), ({ role }) => role)].flatMap(([role, rows]) => {
+    [...Map.groupBy(panel.bySeed.flat(), ({ role }) => role)].flatMap(([role, rows]) => {
       if (!isChosen(roles, role)) return [];
       if (rows.length < seeds.length) {
         warnings.push(
@@ -155,7 +154,7 @@ function panelsOf(subject: Subject, options: SweepOptions): { panels: Panel[]; w
       ...(hasInvariants(scenario) && !stated.includes("check") ? ["check=on"] : []),
     ]);
   });
-  const panels = [...groupBy(all, ({ scenario }) => JSON.stringify(scenario.written)).values()].map(
+  const panels = [...Map.groupBy(all, ({ scenario }) => JSON.stringify(scenario.written)).values()].map(
     ([first]) => first!,
   );
   const alike = all.filter((each) => !panels.includes(each)).map(({ name }) => `"${name}"`);

@@ -9,7 +9,6 @@ import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts"
 import { readSetting } from "../../scenarios/format/settings.ts";
 import { affectsRun, gridOf } from "../../scenarios/format/variant-grid.ts";
 import { applyOverride } from "../../scenarios/systems/load.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import type { Swept } from "./over.ts";
 import { SweepError } from "./sweep-error.ts";
 
@@ -27,7 +26,7 @@ export function seriesOf(variants: readonly Variant[]): Line[] {
   // A single series next to other variants is not a grid, but its names still end in a value.
   const nameOf = (variant: Variant): string =>
     cells?.[variants.indexOf(variant)]?.series ?? variant.name.replace(/, [^,]*\d[^ ]*$/, "");
-  return [...groupBy(variants, nameOf)].map(([name, own]) => ({ name, variants: own }));
+  return [...Map.groupBy(variants, nameOf)].map(([name, own]) => ({ name, variants: own }));
 }
 
 /** @internal */
@@ -55,7 +54,7 @@ export function linesOver(
     );
   };
   const series = seriesOf(variants);
-  const lines = [...groupBy(all, ({ kept }) => identityOf(kept)).values()].flatMap((alike): Line[] => {
+  const lines = [...Map.groupBy(all, ({ kept }) => identityOf(kept)).values()].flatMap((alike): Line[] => {
     const own = alike.map(({ variant }) => variant);
     if (new Set(alike.map(({ replaced }) => identityOf(replaced))).size === 1) {
       const named = alike.find(({ variant, replaced }) =>

@@ -1,7 +1,6 @@
 /** Finds the same warning in several replications, runs or variants. */
 
 import type { Warning, WarningKind } from "../../models/system/run/warning.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { type StoredWarnings, warningsIn } from "./stored.ts";
 import { withoutFigures } from "./untyped.ts";
 
@@ -30,7 +29,7 @@ export function groupWarnings(lists: readonly (readonly Warning[])[]): Raised[][
       return { warning, index, key: `${earlier} ${identity}` };
     });
   });
-  return [...groupBy(keyed, ({ key }) => key).values()];
+  return [...Map.groupBy(keyed, ({ key }) => key).values()];
 }
 
 /** Adds the number of runs that raised a warning to its text, because a warning from only a few runs may be noise. */

@@ -1,7 +1,6 @@
 /** Combines the windows of a variant's replications. Tables, sentences and charts all read these figures. */
 
 import { mean, sum } from "../../sim/metrics/sum.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import type { VariantResult } from "../result/result.ts";
 import type { WindowFigures, WindowLabel, WindowMeasurements, WindowResult } from "../result/windows.ts";
 import { earlierWindows } from "./earlier-results.ts";
@@ -16,7 +15,7 @@ export interface Window extends WindowLabel, Omit<WindowMeasurements, "periods">
 /** Returns the windows in order of their first occurrence. */
 export function windowsIn({ windows, faults }: Pick<VariantResult, "windows" | "faults">): Window[] {
   const all = windows ?? earlierWindows(faults?.periods ?? []);
-  return [...groupBy(all, keyOf).values()].map((replications) => ({
+  return [...Map.groupBy(all, keyOf).values()].map((replications) => ({
     ...labelOf(replications[0]!),
     ...combined(replications),
     baseline: combined(replications.map(({ baseline }) => baseline)),
@@ -31,7 +30,7 @@ export const figuresIn = (
 
 function combined(all: readonly WindowMeasurements[]): Window["baseline"] {
   const [busiest] = all.flatMap((each) => each.busiest ?? []).sort((a, b) => b.utilisation - a.utilisation);
-  const byOperation = groupBy(
+  const byOperation = Map.groupBy(
     all.flatMap(({ operations }) => operations),
     ({ operation }) => operation,
   );

@@ -2,7 +2,6 @@
 
 import { sum } from "../../sim/metrics/sum.ts";
 import { firstWhere } from "../../sim/structures/binary-search.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import { completedWithin, type Interval, latenciesOf, lengthOf, type Timeline } from "../faults/timeline.ts";
 import type { WindowFigures, WindowMeasurements, WindowResult } from "../result/windows.ts";
@@ -25,7 +24,7 @@ export function measureWindows(
   const before: Segment[] = isTwin ? [] : [{ ...baseline, kind: "after", causes: [] }];
   const measure = measurerOf(run, [...before, ...segments]);
   const measureTwin = isTwin ? measurerOf(baseline, segments) : undefined;
-  return [...groupBy(segments, keyOf).values()].map((own) => {
+  return [...Map.groupBy(segments, keyOf).values()].map((own) => {
     const usual = measureTwin?.(own) ?? measure(before);
     return {
       ...labelOf(own[0]!),
@@ -41,8 +40,8 @@ function measurerOf(
   all: readonly Segment[],
 ): (segments: readonly Segment[], baseline?: WindowMeasurements) => WindowMeasurements {
   const assigned = timelines.map(({ atNanos, latenciesNanos, misses }) => ({
-    latencies: groupBy(latenciesNanos, (nanos, i) => segmentOf(all, atNanos[i]! - nanos, atNanos[i]!)),
-    misses: groupBy(misses, ({ outcome, startNanos, endNanos }) =>
+    latencies: Map.groupBy(latenciesNanos, (nanos, i) => segmentOf(all, atNanos[i]! - nanos, atNanos[i]!)),
+    misses: Map.groupBy(misses, ({ outcome, startNanos, endNanos }) =>
       segmentOf(all, startNanos, outcome === "pending" || outcome === "killed" ? Infinity : endNanos),
     ),
   }));

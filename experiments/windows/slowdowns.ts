@@ -1,7 +1,6 @@
 /** Chooses the window that describes each operation's slowdown. */
 
 import { sum } from "../../sim/metrics/sum.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { episodesOf } from "../faults/episodes.ts";
 import { serviceIn } from "../faults/service.ts";
 import { type Interval, lengthOf, merged, without } from "../faults/timeline.ts";
@@ -15,7 +14,7 @@ export function slowdownsIn(variant: VariantResult): WindowChange[] {
   const windows = windowsIn(variant);
   const episodes = episodesOf(variant.faults?.periods ?? []);
   const affected = serviceIn(variant.faults).filter(({ faults }) => faults.length > 0);
-  return [...groupBy(affected, ({ operation }) => operation)].flatMap(([operation, own]) => {
+  return [...Map.groupBy(affected, ({ operation }) => operation)].flatMap(([operation, own]) => {
     const named = own.flatMap((each) => each.slowdown?.faults ?? each.faults);
     // A fault that overlaps the cause of an outage may add a slowdown of its own.
     const faults = episodes

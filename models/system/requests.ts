@@ -124,12 +124,7 @@ export function replyTo<Reply extends Tagged>(message: Tagged, reply: Reply): Re
   return withRequest(reply, request);
 }
 
-/**
- * Returns `{ ...message, request }`. On Node 20 that expression gives every copy a new hidden class, which
- * takes a microsecond and slows down all code that reads the message (`npm run bench -- --only echo`).
- */
+/** Returns a copy of the message with the number of a request. */
 export function withRequest<Message extends Tagged>(message: Message, request: number | undefined): Message {
-  const copy: Message & { request?: number | undefined } = Object.assign({}, message);
-  copy.request = request;
-  return copy;
+  return { ...message, request };
 }

@@ -1,6 +1,5 @@
 /** Shared parts of the charts of a capacity search, which draw a measurement against the offered load. */
 
-import { groupBy } from "../../sim/structures/group-by.ts";
 import type { CurvesDrawing } from "../figures/draw/curves.ts";
 import { exactly } from "../figures/saved/configuration.ts";
 import { compact } from "./common/parts.ts";
@@ -28,7 +27,7 @@ export interface BandPoint {
  */
 export function bandOverSeeds(observations: readonly Observation[]): BandPoint[] {
   const ascending = [...observations].sort((a, b) => a.offered - b.offered);
-  const seeds = [...groupBy(ascending, ({ seed }) => seed).values()];
+  const seeds = [...Map.groupBy(ascending, ({ seed }) => seed).values()];
   const points = [...new Set(ascending.map(({ offered }) => offered))].map((offered): BandPoint => {
     const values = seeds.flatMap((own) => valueAt(own, offered) ?? []);
     return {

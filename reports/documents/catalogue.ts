@@ -3,7 +3,6 @@
 import pc from "picocolors";
 import { type CatalogueEntry, systemIn } from "../../scenarios/format/catalogue.ts";
 import { approximateTime } from "../../scenarios/format/catalogue-record.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { paragraph } from "../render/text-table.ts";
 
 /** The first pattern that matches `SYSTEM NAME` decides a scenario's group. */
@@ -32,7 +31,7 @@ export function renderCatalogue(
   const { bold } = pc.createColors(colour);
   const section = (title: string, entries: readonly CatalogueEntry[] = []): string[] =>
     entries.length === 0 ? [] : [`${bold(paragraph(title, "", columns))}\n${rowsOf(entries, columns)}`];
-  const groups = groupBy(others, groupOf);
+  const groups = Map.groupBy(others, groupOf);
   const sections = [
     ...GROUPS.flatMap(([title]) => section(title, groups.get(title))),
     ...section("Start with these", recommended),

@@ -15,7 +15,6 @@
 import type { CallTarget } from "../../models/system/run/call-messages.ts";
 import type { CallSpan } from "../../scenarios/tracing/call-spans.ts";
 import type { SampledOperation, Trace, TracedProcess, TraceStep } from "../../scenarios/tracing/trace.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 
 const EPOCH_NANOS = 946_684_800n * 1_000_000_000n;
 const INTERNAL = 1;
@@ -87,7 +86,7 @@ function callResources(trace: Trace, digest: string, version: string): object[] 
       },
     })),
   );
-  return [...groupBy(spans, ({ owner }) => owner.service)].map(([service, own]) => ({
+  return [...Map.groupBy(spans, ({ owner }) => owner.service)].map(([service, own]) => ({
     resource: {
       attributes: [
         text("service.name", service),

@@ -3,7 +3,6 @@
 import { resolve, sep } from "node:path";
 import { mainOperations } from "../../experiments/run/operation-order.ts";
 import { type GridCell, gridOf, isLoadField } from "../../scenarios/format/variant-grid.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { readQuantity } from "../charts/common/setting.ts";
 import { type Configuration, nameOf, type SavedResult } from "./saved/configuration.ts";
 
@@ -128,7 +127,7 @@ function arrangeVariants(all: readonly Configuration[], xPath: string | undefine
     along: line?.along,
   }));
   if (line === undefined) return placed;
-  return [...groupBy(placed, ({ series }) => series).values()].flatMap((own) => {
+  return [...Map.groupBy(placed, ({ series }) => series).values()].flatMap((own) => {
     const numberOf = ({ configuration }: Placed): number | undefined => numberAt(configuration, line.along);
     return own.some((each) => numberOf(each) === undefined)
       ? own
@@ -164,7 +163,7 @@ function alongOf(
   cells: readonly GridCell[],
   xPath: string | undefined,
 ): string | undefined {
-  const series = [...groupBy([...all.keys()], (i) => cells[i]!.series).values()].map((own) =>
+  const series = [...Map.groupBy([...all.keys()], (i) => cells[i]!.series).values()].map((own) =>
     own.map((i) => all[i]!),
   );
   if (series.every(({ length }) => length === 1)) return undefined;

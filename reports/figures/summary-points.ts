@@ -1,6 +1,5 @@
 /** The points of curves and bars, which show one value for each configuration. */
 
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { settingWords } from "../charts/common/setting-words.ts";
 import { withShownInterval } from "../render/format.ts";
 import type { Cell } from "./arrange.ts";
@@ -82,7 +81,7 @@ export function curves(cells: readonly Cell[], x: Variable, ys: readonly Variabl
 
 /** A line over a setting or the load runs from left to right. A line over a metric may turn back. */
 const inOrderOf = (cells: readonly Cell[], x: Variable, seriesOf: (cell: Cell) => string): Cell[] =>
-  [...groupBy(cells, seriesOf).values()].flatMap((own) =>
+  [...Map.groupBy(cells, seriesOf).values()].flatMap((own) =>
     own.toSorted((a, b) => x.valueIn(a)!.mean - x.valueIn(b)!.mean),
   );
 

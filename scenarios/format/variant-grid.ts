@@ -1,7 +1,5 @@
 /** Detects whether a scenario's variants form a grid, such as systems by loads, so that charts can draw series. */
 
-import { groupBy } from "../../sim/structures/group-by.ts";
-
 export interface GridVariant {
   readonly name: string;
   /** The fields that the variant overrides, with paths and values as written. */
@@ -35,7 +33,7 @@ export function gridOf(variants: readonly GridVariant[]): GridCell[] | undefined
     cellsBySettings(variants, (path, value) => isLoadField(path) || isNumeric(value)),
   ];
   return candidates.find((cells) => {
-    const series = [...groupBy(cells, (cell) => cell.series).values()];
+    const series = [...Map.groupBy(cells, (cell) => cell.series).values()];
     return series.filter((each) => each.length > 1).length > 1;
   });
 }
@@ -59,7 +57,7 @@ function cellsBySettings(
     Object.entries(variant.settings)
       .filter(([path, value]) => affectsRun(path) && !variesInSeries(path, value))
       .sort(([a], [b]) => (a < b ? -1 : 1));
-  const groups = [...groupBy(variants, (variant) => JSON.stringify(fixedOf(variant))).values()];
+  const groups = [...Map.groupBy(variants, (variant) => JSON.stringify(fixedOf(variant))).values()];
   const prefixes = groups.map((group) => (group.length === 1 ? group[0]!.name : commonPrefix(group)));
   const areNames = !prefixes.includes("") && new Set(prefixes).size === groups.length;
   return variants.map((variant) => {

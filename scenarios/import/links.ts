@@ -3,7 +3,6 @@
  * the message, and a consumer's parent is only the ambient span: a poll, or the invocation that delivered it.
  */
 
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { coveredNanos, type Interval } from "./numbers.ts";
 import { type Span, spanKey, type Tally } from "./span.ts";
 
@@ -58,7 +57,7 @@ export function joinLinkedTraces(spans: readonly Span[], notes: Tally): JoinedSp
   });
 
   const ambient = new Set<string>();
-  for (const [rootKey, all] of groupBy(consumers, ({ chain }) => spanKey(chain.at(-1)!))) {
+  for (const [rootKey, all] of Map.groupBy(consumers, ({ chain }) => spanKey(chain.at(-1)!))) {
     const root = byKey.get(rootKey)!;
     // A span that links to a whole batch gives way to the spans of the single messages below it.
     const outer = new Set(all.flatMap(({ chain }) => chain.slice(1)));
@@ -98,7 +97,7 @@ export function joinLinkedTraces(spans: readonly Span[], notes: Tally): JoinedSp
       !lineage(span, recordedParent).some(isReceive) &&
       (!enclosing.has(span) || span.kind === "server" || span.kind === "consumer"),
   );
-  const children = groupBy([...byKey.values()], recordedParent);
+  const children = Map.groupBy([...byKey.values()], recordedParent);
   const aroundBatches = working.map((span) => ({
     service: span.service,
     nanos: exclusiveNanos(span, children.get(span) ?? []),

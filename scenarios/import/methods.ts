@@ -1,6 +1,5 @@
 /** Groups executions into methods, such that the call graph has no cycles. */
 
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { findVariants } from "./behaviour/callers.ts";
 import type { Failures } from "./behaviour/failures.ts";
 import {
@@ -114,8 +113,8 @@ function reaches(from: Method, to: Method): boolean {
 
 function rareOperations(executions: readonly Execution[]): Set<string> {
   return new Set(
-    [...groupBy(executions, ({ service }) => service).values()].flatMap((ofService) =>
-      [...groupBy(ofService, operationKey)]
+    [...Map.groupBy(executions, ({ service }) => service).values()].flatMap((ofService) =>
+      [...Map.groupBy(ofService, operationKey)]
         .sort(([, a], [, b]) => b.length - a.length)
         .slice(OPERATIONS_MAX)
         .map(([key]) => key),

@@ -7,7 +7,6 @@
  */
 
 import { sum } from "../../sim/metrics/sum.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import {
   calleesOf,
   descendantsOf,
@@ -67,7 +66,7 @@ export function measureMissingWork(
   const total = sum(all.map(workOf)) + nanosOf(background) + nanosOf(aroundBatches);
   const partsOf = (cause: MissingCause, lost: readonly Work[]): MissingPart[] =>
     [
-      ...groupBy(
+      ...Map.groupBy(
         lost.filter(({ nanos }) => nanos > 0),
         ({ service }) => service,
       ),
@@ -92,8 +91,8 @@ const workOf = (execution: Execution): number =>
 
 /** Compares counts and not times, because the time of a lost span looks like its parent's own. */
 function underrepresented(kept: readonly Execution[], left: readonly Execution[], weight: number): Work[] {
-  const keptBy = groupBy(kept, operationKey);
-  return [...groupBy(left, operationKey)].flatMap(([key, own]) => {
+  const keptBy = Map.groupBy(kept, operationKey);
+  return [...Map.groupBy(left, operationKey)].flatMap(([key, own]) => {
     const others = keptBy.get(key) ?? [];
     const represented = (weight * others.length) / (others.length + own.length);
     if (represented >= REPRESENTED_MIN) return [];

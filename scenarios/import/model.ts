@@ -1,6 +1,5 @@
 /** The application that traces describe: named functions, methods with their steps, stores, queues and requests. */
 
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { HTTP_VERB } from "./conventions.ts";
 import type { Call, Execution, RecordedRequest } from "./executions.ts";
 import { findMethods, type Method } from "./methods.ts";
@@ -59,7 +58,7 @@ export function inferApplication({
   const methods = findMethods(recorded, roles, tallies);
   const qualified = new Map<Method, string>();
   const functionNames = new Namespace("service");
-  const services = [...groupBy(methods.all, ({ service }) => service)].map(([service, own]) => {
+  const services = [...Map.groupBy(methods.all, ({ service }) => service)].map(([service, own]) => {
     const name = functionNames.claim(dashed(service));
     const methodNames = new Namespace("Method");
     const short = shortNames(own.map(({ operation }) => operation));
@@ -104,7 +103,7 @@ export function inferApplication({
     };
   }
 
-  const entries = [...groupBy(recorded, ({ entry }) => methods.of.get(entry)!)].sort(
+  const entries = [...Map.groupBy(recorded, ({ entry }) => methods.of.get(entry)!)].sort(
     ([, a], [, b]) => b.length - a.length,
   );
   const requestNames = namesOfRequests(shortNames(entries.map(([{ operation }]) => operation)));
@@ -118,7 +117,7 @@ export function inferApplication({
       methods: own.map((method) => inferMethod(method, qualified.get(method)!.slice(name.length + 1))),
     })),
     stores,
-    queues: [...groupBy(publishes, targetOf)].map(([name, messages]) => ({
+    queues: [...Map.groupBy(publishes, targetOf)].map(([name, messages]) => ({
       name,
       steps: inferSteps(
         // The consumers of one message are independent of each other, so their calls form one parallel stage.
@@ -148,7 +147,7 @@ const RPC_NAME = /^(?:rpc:(?:.*\.)?|\/?(?:\w+\.)+(?=\w+\/\w+$))([^./]+)\/([^/]+)
 /** `shop.v1.Cart/AddItem` becomes `AddItem`, or `Cart AddItem` if another RPC service has that method too. */
 function shortNames(operations: readonly string[]): string[] {
   const methodOf = (operation: string): string => operation.replace(RPC_NAME, "$2");
-  const alike = groupBy([...new Set(operations)], methodOf);
+  const alike = Map.groupBy([...new Set(operations)], methodOf);
   return operations.map((operation) =>
     operation.replace(RPC_NAME, alike.get(methodOf(operation))!.length > 1 ? "$1 $2" : "$2"),
   );

@@ -1,7 +1,6 @@
 /** Summarizes recorded values as the rounded times, distributions and shares of a hand-written file. */
 
 import { mean, sum } from "../../sim/metrics/sum.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 
 /** Times whose range is within this fraction of their median are written as a constant. */
 const CONSTANT_SPREAD_MAX = 0.05;
@@ -143,7 +142,7 @@ const WEIGHTED_VALUES_MAX = 8;
 /** Returns the distribution of a loop's rounds. */
 export function countsText(counts: readonly number[]): string {
   const sorted = ascending(counts);
-  const groups = [...groupBy(sorted, (count) => count)];
+  const groups = [...Map.groupBy(sorted, (count) => count)];
   if (groups.length <= WEIGHTED_VALUES_MAX)
     return `{ weighted: { ${groups.map(([count, all]) => `${count}: ${shareText(all.length / counts.length)}`).join(", ")} } }`;
   // Variables are rounded down, so each count stands for the interval up to the next integer.

@@ -1,7 +1,6 @@
 /** Decides whether recordings can be fitted together, and warns about those that support little. */
 
 import { countedPlain } from "../../sim/counts.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { InputError } from "../format/input-error.ts";
 import type { Rejection } from "./behaviour/rejections.ts";
 import { descendantsOf, operationKey } from "./executions.ts";
@@ -108,8 +107,8 @@ const TREATMENTS: Readonly<Record<Rejection["treatment"], string>> = {
 };
 
 function rejectionWarnings({ name, rejections }: Recording): string[] {
-  return [...groupBy(rejections, ({ treatment }) => treatment)].map(([treatment, own]) => {
-    const groups = [...groupBy(own, ({ service, status }) => `${status} ${service}`).values()];
+  return [...Map.groupBy(rejections, ({ treatment }) => treatment)].map(([treatment, own]) => {
+    const groups = [...Map.groupBy(own, ({ service, status }) => `${status} ${service}`).values()];
     const parts = groups
       .sort((a, b) => b.length - a.length)
       .slice(0, PARTS_SHOWN_MAX)

@@ -1,6 +1,5 @@
 /** Turns the records of a trace into one complete record per span, following Zipkin's `Trace.merge`. */
 
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { type Span, type Tally, UNKNOWN_SERVICE } from "./span.ts";
 
 const SHORT_ID_DIGITS = 16;
@@ -11,7 +10,7 @@ const compatible = <T>(a: T | undefined, b: T | undefined): boolean =>
 /** A service with 64-bit trace ids reports the lower half of a 128-bit id. */
 export function withLongTraceIds(spans: readonly Span[]): readonly Span[] {
   const long = [...new Set(spans.map(({ trace }) => trace))].filter((id) => id.length > SHORT_ID_DIGITS);
-  const byHalf = groupBy(long, (id) => id.slice(-SHORT_ID_DIGITS).replace(/^0+/, ""));
+  const byHalf = Map.groupBy(long, (id) => id.slice(-SHORT_ID_DIGITS).replace(/^0+/, ""));
   return spans.map((span) => {
     const matches = byHalf.get(span.trace);
     return matches?.length === 1 ? { ...span, trace: matches[0]! } : span;
@@ -22,7 +21,7 @@ export function withLongTraceIds(spans: readonly Span[]): readonly Span[] {
 export function namespaceQualifier(spans: readonly Span[]): (span: Span) => Span {
   const namespaceOf = ({ attributes }: Span): string => attributes["service.namespace"] ?? "";
   const ambiguous = new Set(
-    [...groupBy(spans.filter(namespaceOf), ({ service }) => service)]
+    [...Map.groupBy(spans.filter(namespaceOf), ({ service }) => service)]
       .filter(([, own]) => new Set(own.map(namespaceOf)).size > 1)
       .map(([service]) => service),
   );
@@ -37,7 +36,7 @@ export function mergeRecords(records: readonly Span[], notes: Tally): Span[] {
   // A record without an endpoint comes last, and joins the first span that fits: the client half, if there is one.
   const rank = ({ service, kind }: Span): number =>
     service === UNKNOWN_SERVICE ? 2 : kind === "server" ? 1 : 0;
-  const merged = [...groupBy(records, ({ id }) => id).values()].flatMap((group) => {
+  const merged = [...Map.groupBy(records, ({ id }) => id).values()].flatMap((group) => {
     const spans: Span[] = [];
     const hasUnknown = group.some(({ service }) => service === UNKNOWN_SERVICE);
     for (const record of hasUnknown ? group.toSorted((a, b) => rank(a) - rank(b)) : group) {
@@ -80,7 +79,7 @@ const isTimed = (span: Span): boolean => span.startNanos !== undefined && durati
  */
 export function withoutUntimed(spans: readonly Span[], notes: Tally): readonly Span[] {
   if (spans.every(isTimed)) return spans;
-  const timed = groupBy(spans.filter(isTimed), ({ id }) => id);
+  const timed = Map.groupBy(spans.filter(isTimed), ({ id }) => id);
   const removed = new Map<string, string>();
   const kept = spans.flatMap((span) => {
     if (isTimed(span)) return [span];

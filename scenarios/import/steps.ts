@@ -5,7 +5,6 @@
  * aligned, and an item that only some executions have becomes a branch.
  */
 
-import { groupBy } from "../../sim/structures/group-by.ts";
 import type { Call, Execution } from "./executions.ts";
 
 export type Step =
@@ -113,7 +112,9 @@ function itemsOf(stages: readonly Stage[]): Item[] {
 
 /** Builds a common supersequence, by merging in each distinct sequence along a longest common subsequence. */
 function align(sequences: readonly (readonly Item[])[]): Slot[] {
-  const shapes = groupBy([...sequences.keys()], (i) => JSON.stringify(sequences[i]!.map(({ key }) => key)));
+  const shapes = Map.groupBy([...sequences.keys()], (i) =>
+    JSON.stringify(sequences[i]!.map(({ key }) => key)),
+  );
   let slots: Slot[] = [];
   for (const members of [...shapes.values()].sort((a, b) => b.length - a.length)) {
     const shape = sequences[members[0]!]!;
@@ -199,7 +200,7 @@ function stepsOfItems(items: readonly Item[], keyOf: CallKey): Step[] {
 function parallelStep(stages: readonly (readonly Call[])[], keyOf: CallKey): Step {
   const lanes = new Map<string, { calls: Call[][]; delays: number[] }>();
   for (const [i, stage] of stages.entries()) {
-    for (const [key, alike] of groupBy(lanesOf(stage), (lane) => keyOf(lane[0]!))) {
+    for (const [key, alike] of Map.groupBy(lanesOf(stage), (lane) => keyOf(lane[0]!))) {
       for (const [n, calls] of alike.entries()) {
         const name = `${n} ${key}`;
         if (!lanes.has(name)) lanes.set(name, { calls: stages.map(() => []), delays: [] });

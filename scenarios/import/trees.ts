@@ -1,6 +1,5 @@
 /** Groups spans into trees. It resolves shared ids, and skips broken traces. */
 
-import { groupBy } from "../../sim/structures/group-by.ts";
 import { resolveLambdaSegments } from "./formats/x-ray-lambda.ts";
 import { resolveStateMachines } from "./formats/x-ray-step-functions.ts";
 import { type JoinedSpans, joinLinkedTraces } from "./links.ts";
@@ -46,7 +45,7 @@ export function buildTrees(spans: readonly Span[], { skipped, notes }: Tallies):
   const resolved = resolveStateMachines(resolveLambdaSegments(withLongTraceIds(calls), notes), skipped);
   const { spans: joined, aroundBatches } = joinLinkedTraces(resolved, notes);
   const linked: SpanNode[] = [];
-  for (const records of groupBy(joined, ({ trace }) => trace).values()) {
+  for (const records of Map.groupBy(joined, ({ trace }) => trace).values()) {
     const own = withoutUntimed(mergeRecords(records, notes), notes).map(qualified);
     const unnamed = own.filter(({ service }) => service === UNKNOWN_SERVICE).length;
     notes.add(`spans have no service name and were assigned to the function "${UNKNOWN_SERVICE}"`, unnamed);
@@ -103,7 +102,7 @@ function linkSpans(spans: readonly Span[], notes: Tally): SpanNode[] | string {
     const start = Number(span.startNanos! - spans[0]!.startNanos!);
     nodes.push({ span, start, end: start + durationOf(span)!, children: [] });
   }
-  const byId = groupBy(nodes, ({ span }) => span.id);
+  const byId = Map.groupBy(nodes, ({ span }) => span.id);
   const tops: SpanNode[] = [];
   for (const node of nodes) {
     const { id, parent: parentId } = node.span;

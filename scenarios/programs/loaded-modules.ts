@@ -6,14 +6,13 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type MessagePort, receiveMessageOnPort } from "node:worker_threads";
 import { announceRead, type FileRead, stampOf } from "../format/files/file-changes.ts";
 import { isOfUser } from "./program-guards.ts";
 
 /** Cache keys include bokisim's version separately. */
 export const BOKISIM_SPECIFIER: RegExp = /^bokisim(\/|$)/;
 
-export interface Resolution {
+interface Resolution {
   readonly parentURL: string | undefined;
   readonly specifier: string;
   /** For a failed resolution, the file that Node looked for, if it says so. */
@@ -25,7 +24,6 @@ export interface Resolution {
 const stamps = new Map<string, string>();
 /** By importer and specifier. `import` and `require` can resolve one specifier to different files. */
 const imports = new Map<string, Map<string, Set<string>>>();
-let hooksPort: MessagePort | undefined;
 
 export function recordModule(file: string): void {
   if (stamps.has(file)) return;
@@ -59,28 +57,11 @@ function announceManifest(directory: string): void {
   else if (dirname(directory) !== directory) announceManifest(dirname(directory));
 }
 
-/** Records the resolutions of hooks that run on a separate thread, as they do on Node 20. */
-export function recordFrom(port: MessagePort): void {
-  hooksPort = port;
-  port.on("message", recordResolution).unref();
-}
-
-/** Records the resolutions that the hooks' thread has sent but the event loop has not delivered yet. */
-export function receiveResolutions(): void {
-  while (hooksPort !== undefined) {
-    const received = receiveMessageOnPort(hooksPort);
-    if (received === undefined) return;
-    recordResolution(received.message);
-  }
-}
-
 export function loadedModules(): FileRead[] {
-  receiveResolutions();
   return [...stamps].map(([file, stamp]) => ({ file, stamp }));
 }
 
 /** Returns the files that a module has loaded, by specifier. */
 export function importsOf(file: string): ReadonlyMap<string, ReadonlySet<string>> {
-  receiveResolutions();
   return imports.get(file) ?? new Map();
 }

@@ -5,17 +5,18 @@
  */
 
 import { readFileSync } from "node:fs";
-import nodeModule, { type LoadFnOutput, type LoadHookContext, type ResolveHookContext } from "node:module";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import { MessageChannel } from "node:worker_threads";
 import {
-  BOKISIM_SPECIFIER,
-  isRecorded,
-  type Resolution,
-  receiveResolutions,
-  recordFrom,
-  recordResolution,
-} from "./loaded-modules.ts";
+  createRequire,
+  isBuiltin,
+  type LoadFnOutput,
+  type LoadHookContext,
+  Module,
+  type ResolveHookContext,
+  registerHooks,
+} from "node:module";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { BOKISIM_SPECIFIER, isRecorded, recordResolution } from "./loaded-modules.ts";
+import { needsCompiler } from "./typescript-syntax.ts";
 
 /** A line that starts with syntax that CommonJS does not allow. */
 export const MODULE_SYNTAX: RegExp = /^(import|export)\b\s*["'{*\w]/m;
@@ -26,36 +27,27 @@ let isReady = false;
 export function prepareModules(): void {
   if (isReady) return;
   isReady = true;
-  // Node 20 has no `registerHooks`, so a named import of it would fail.
-  if (process.features.typescript && nodeModule.registerHooks !== undefined) {
-    nodeModule.registerHooks({
-      resolve(specifier, context, next) {
-        const { parentURL } = context;
-        try {
-          const resolved = next(specifier, importerOf(specifier, context));
-          recordResolution({ parentURL, specifier, url: resolved.url });
-          return resolved;
-        } catch (error) {
-          recordResolution(failedResolution(specifier, parentURL, error));
-          throw error;
-        }
-      },
-      load: (url, context, next) => asModule(url, next(url, withFormat(url, context))),
-    });
-  } else {
-    const { port1, port2 } = new MessageChannel();
-    nodeModule.register(new URL("./typescript-hooks.ts", import.meta.url), {
-      data: port2,
-      transferList: [port2],
-    });
-    recordFrom(port1);
-  }
+  registerHooks({
+    resolve(specifier, context, next) {
+      const { parentURL } = context;
+      try {
+        const resolved = next(specifier, importerOf(specifier, context));
+        recordResolution({ parentURL, specifier, url: resolved.url });
+        return resolved;
+      } catch (error) {
+        const url = (error as { url?: string } | null)?.url?.toString();
+        recordResolution({ parentURL, specifier, url, isMissing: true });
+        throw error;
+      }
+    },
+    load: (url, context, next) => compiled(url, asModule(url, next(url, withFormat(url, context)))),
+  });
   recordRequires();
 }
 
-/** Wraps `require`, which bypasses the hooks on Node 20 and with Yarn's Plug'n'Play. */
+/** Wraps `require`, which bypasses the hooks with Yarn's Plug'n'Play. */
 function recordRequires(): void {
-  const { prototype } = nodeModule;
+  const { prototype } = Module;
   const { require } = prototype;
   const seen = new Set<string>();
   prototype.require = function (this: NodeJS.Module, specifier: string) {
@@ -68,29 +60,27 @@ function recordRequires(): void {
 }
 
 function recordRequire(importer: string, specifier: string): void {
-  receiveResolutions();
-  if (!isRecorded(importer) || nodeModule.isBuiltin(specifier)) return;
+  if (!isRecorded(importer) || isBuiltin(specifier)) return;
   try {
-    const { href: url } = pathToFileURL(nodeModule.createRequire(importer).resolve(specifier));
+    const { href: url } = pathToFileURL(createRequire(importer).resolve(specifier));
     recordResolution({ parentURL: pathToFileURL(importer).href, specifier, url });
   } catch {
     // `require` itself throws the same error.
   }
 }
 
-export const failedResolution = (
-  specifier: string,
-  parentURL: string | undefined,
-  error: unknown,
-): Resolution => ({
-  parentURL,
-  specifier,
-  url: (error as { url?: string } | null)?.url?.toString(),
-  isMissing: true,
-});
+/** Compiles TypeScript that Node cannot run itself, unless another loader has done so. */
+function compiled(url: string, loaded: LoadFnOutput): LoadFnOutput {
+  if (!isTypeScript(url) || loaded.format !== "module-typescript") return loaded;
+  const text = typeof loaded.source === "string" ? loaded.source : new TextDecoder().decode(loaded.source);
+  if (process.features.typescript && !needsCompiler(text)) return loaded;
+  const compiler = fileURLToPath(new URL("./compile-types.ts", import.meta.url));
+  const { compileTypes } = createRequire(compiler)(compiler) as typeof import("./compile-types.ts");
+  return { ...loaded, format: "module", source: compileTypes(text, url) };
+}
 
 /** Resolves `bokisim` from this module: the program's directory may have no copy, or another version. */
-export function importerOf<Context extends ResolveHookContext>(specifier: string, context: Context): Context {
+function importerOf<Context extends ResolveHookContext>(specifier: string, context: Context): Context {
   return BOKISIM_SPECIFIER.test(specifier) && isOfUser(context.parentURL)
     ? { ...context, parentURL: import.meta.url }
     : context;
@@ -107,7 +97,7 @@ export function withFormat(url: string, context: LoadHookContext): LoadHookConte
  * Corrects the result of Yarn's loader, which ignores `withFormat` and follows package.json. A result that has
  * source text is kept, because another loader may have compiled the file to CommonJS.
  */
-export function asModule(url: string, loaded: LoadFnOutput): LoadFnOutput {
+function asModule(url: string, loaded: LoadFnOutput): LoadFnOutput {
   if (!isOfUser(url) || loaded.format !== "commonjs" || loaded.source) return loaded;
   const source = moduleSource(url);
   return source === undefined ? loaded : { ...loaded, format: "module", source };
@@ -119,6 +109,6 @@ function moduleSource(url: string): string | undefined {
   return MODULE_SYNTAX.test(source) ? source : undefined;
 }
 
-export const isTypeScript = (url: string): boolean => isOfUser(url) && /\.m?ts$/.test(url);
+const isTypeScript = (url: string): boolean => isOfUser(url) && /\.m?ts$/.test(url);
 
 const isOfUser = (url = ""): boolean => url.startsWith("file:") && !url.includes("/node_modules/");

@@ -8,7 +8,7 @@ import { relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { USER_CODE_ERROR, userCodeError } from "../../models/system/user-code/user-code-error.ts";
 import { announceRead, type FileRead } from "../format/files/file-changes.ts";
-import { loadedModules, receiveResolutions, recordModule } from "./loaded-modules.ts";
+import { loadedModules, recordModule } from "./loaded-modules.ts";
 import { prepareModules } from "./modules.ts";
 import { loadError, type Program, ProgramError } from "./program-error.ts";
 import { hashFiles, hashModules, isInstalled, modulesOf } from "./program-hash.ts";
@@ -69,7 +69,6 @@ export async function defaultExport(path: string, expected: string): Promise<unk
   prepareModules();
   recordModule(realpathSync(file));
   const module: { readonly default?: unknown } = await import(pathToFileURL(file).href).catch((error) => {
-    receiveResolutions();
     throw loadError(error, { path, file });
   });
   if (module.default === undefined)

@@ -4,8 +4,6 @@
  */
 
 exports.csv = () => require("papaparse");
-exports.zstd = () => require("fzstd");
-exports.xxhash = () => require("hyparquet/src/xxhash.js");
 exports.parquetMetadata = () => require("hyparquet/src/metadata.js");
 exports.parquetColumn = () => require("hyparquet/src/column.js");
 exports.parquetConvert = () => require("hyparquet/src/convert.js");

@@ -4,8 +4,9 @@
  */
 
 import { statSync } from "node:fs";
-import { brotliDecompressSync, gunzipSync, gzipSync } from "node:zlib";
+import { brotliDecompressSync, crc32, gunzipSync } from "node:zlib";
 import type { Compressors, FileMetaData, RowGroup, SchemaElement, SchemaTree } from "hyparquet";
+import { unzstd } from "../format/files/compression.ts";
 import { oldGenerationBytes } from "../format/files/heap.ts";
 import { readableCount } from "../format/quantity.ts";
 import { durationUnits } from "./arrow-schema.ts";
@@ -24,7 +25,7 @@ const VALUE_BYTES = 100;
 const COMPRESSORS: Compressors = {
   GZIP: (input) => new Uint8Array(gunzipSync(input)),
   BROTLI: (input) => new Uint8Array(brotliDecompressSync(input)),
-  ZSTD: (input) => new Uint8Array(libraries.zstd().decompress(input)),
+  ZSTD: (input) => new Uint8Array(unzstd(input)),
 };
 
 /** Timestamps become numbers with a unit, because a `Date` would round them to milliseconds. */
@@ -101,9 +102,8 @@ function checkPages(bytes: Buffer): void {
     const page = bytes.subarray(reader.offset, (reader.offset += size));
     // Writers that omit one checksum omit all.
     if (crc === undefined) return;
-    // `zlib.crc32` needs Node 20.15, but a gzip trailer starts with the same CRC-32.
-    const stored = gzipSync(page, { level: 0 });
-    if (stored.readInt32LE(stored.length - 8) !== crc) throw new Error("a page has an incorrect checksum");
+    // Parquet stores the checksum as a signed number.
+    if (crc32(page) !== crc >>> 0) throw new Error("a page has an incorrect checksum");
   }
 }
 

@@ -6,7 +6,7 @@ import { compressionOf, decompress, unreadArchive } from "../format/files/compre
 import { reject, type Table, warn } from "./table.ts";
 
 const CHUNK_BYTES = 1 << 16;
-/** The largest buffer of Node 20, and the largest file that Node reads at once. */
+/** An unpacked file is held in memory, and Node reads at most 2 GB of a file at once. */
 const UNPACKED_LIMIT = { bytes: 2 ** 32 - 1, text: "4 GB" };
 const PACKED_BYTES_MAX = 2 ** 31 - 1;
 /** Limits the text that is held while waiting for the end of a row. */
@@ -75,8 +75,7 @@ function* decodedChunks(table: TextFile): Generator<string> {
       table,
       "the file is not valid UTF-8 and was read as Windows-1252. If names look wrong, save it as UTF-8.",
     );
-    // Without `stream`, some versions of Node decode Latin-1 instead.
-    return new TextDecoder("windows-1252").decode(bytes, { stream: true });
+    return new TextDecoder("windows-1252").decode(bytes);
   };
   let utf16: InstanceType<typeof TextDecoder> | undefined;
   let rest: Buffer | undefined;

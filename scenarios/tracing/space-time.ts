@@ -231,7 +231,7 @@ function chosen(
 function matcher(patterns: readonly string[], names: readonly string[]): boolean[] {
   if (patterns.length === 0) return names.map(() => true);
   const matching = patterns.map((pattern) => {
-    const form = new RegExp(`^${pattern.split("*").map(escaped).join(".*")}$`);
+    const form = new RegExp(`^${pattern.split("*").map(RegExp.escape).join(".*")}$`);
     const fits = names.map((name) => form.test(name));
     if (!fits.includes(true)) {
       throw new ExplanationError(`no process is named ${pattern}${suggestion(pattern, names, "there are")}`);
@@ -240,5 +240,3 @@ function matcher(patterns: readonly string[], names: readonly string[]): boolean
   });
   return names.map((_, address) => matching.some((fits) => fits[address]));
 }
-
-const escaped = (text: string): string => text.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&");

@@ -12,9 +12,9 @@ const root = mkdtempSync(join(tmpdir(), "bokisim-cached-"));
 afterAll(() => rmSync(root, { recursive: true }));
 
 const { BOKISIM_NODES } = process.env;
-/** The oldest supported Node and this one. They load programs with different hooks. */
+/** The oldest supported Node and this one. Module hooks change often between releases. */
 const NODES = [
-  ...(BOKISIM_NODES === undefined ? [] : [["Node 20", join(BOKISIM_NODES, "node20/bin/node")]]),
+  ...(BOKISIM_NODES === undefined ? [] : [["Node 26.1", join(BOKISIM_NODES, "node26.1/bin/node")]]),
   ["this Node", process.execPath],
 ];
 

@@ -76,7 +76,7 @@ describe("progress", () => {
         vi.advanceTimersByTime(10);
       }
       display.stop();
-      const lines = String(stream.read()).trimEnd().split("\n");
+      const lines = String(stream.read(stream.readableLength)).trimEnd().split("\n");
       expect(lines).toHaveLength(3);
       expect(lines[0]).toMatch(
         /^50%: 5 s of 10 s simulated, .* events\/s, \d+ s left \(run 3 of 6, cut-300us\)$/,

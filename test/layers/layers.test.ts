@@ -2,9 +2,9 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { posix, resolve } from "node:path";
 import { expect, test } from "vitest";
-import { importsOf } from "../../build/layers/imports.js";
-import { brokenRule, orderOf } from "../../build/layers/rules.js";
-import { LAYERS } from "../../build/layers/table.js";
+import { importsOf } from "../../build/layers/imports.ts";
+import { brokenRule, orderOf } from "../../build/layers/rules.ts";
+import { LAYERS } from "../../build/layers/table.ts";
 import { folderWith } from "../package/folder.ts";
 
 test.each([
@@ -74,6 +74,6 @@ test.each([
     ...Object.fromEntries(orderOf(LAYERS["."]).map((folder) => [`${folder}/a.ts`, ""])),
     "sim/events/b.ts": `\nimport "${specifier}";`,
   });
-  const ended = spawnSync(process.execPath, [resolve("build/layers/main.js")], { cwd, encoding: "utf8" });
+  const ended = spawnSync(process.execPath, [resolve("build/layers/main.ts")], { cwd, encoding: "utf8" });
   expect(ended).toMatchObject({ status, stderr: expect.stringMatching(message) });
 });

@@ -13,7 +13,7 @@ const ROOT = join(import.meta.dirname, "../..");
 /** The folders with data files that the package needs. */
 const FOLDERS = ["scenarios", "reports", "play", "docs", "examples", "data"];
 /** Node would resolve links to these files, and then find the source next to them. */
-const COPIED = ["package.json", "api/entries", "cli/launch.cjs", "cli/start.cjs"];
+const COPIED = ["package.json", "api/entries", "cli/launch.cjs", "cli/start.cjs", "cli/check-install.cjs"];
 
 /** Returns the path of the launcher. */
 export const builtCommand = (): string => join(builtPackage(), manifest.bin.bokisim);

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 
 const { packages } = JSON.parse(readFileSync("package-lock.json", "utf8"));
 
-test.each(["20.20.0", "22.22.0", "24.21.0", "26.0.0"])("npm ci has no reason to warn on Node %s", (node) => {
+test.each(["26.0.0", "27.0.0"])("npm ci has no reason to warn on Node %s", (node) => {
   const warned = Object.entries(packages).filter(
     ([, { engines, deprecated }]) => deprecated !== undefined || !satisfies(node, engines?.node ?? "*"),
   );

@@ -28,7 +28,7 @@ const tool = (name: string): string => join(ROOT, "node_modules", ".bin", name);
 
 /** A folder with other versions of Node, as `.ci/run` makes it. */
 const { BOKISIM_NODES } = process.env;
-const nodeOf = (version: number): string => join(BOKISIM_NODES!, `node${version}/bin/node`);
+const nodeOf = (version: string): string => join(BOKISIM_NODES!, `node${version}/bin/node`);
 if (BOKISIM_NODES === undefined) {
   console.log(
     "Tests on other versions of Node skipped: BOKISIM_NODES names no folder with them (see .ci/run).",
@@ -36,9 +36,11 @@ if (BOKISIM_NODES === undefined) {
 }
 if (YARN === undefined) console.log("Tests with Yarn skipped: BOKISIM_YARN names no Yarn 4 (see .ci/run).");
 
-/** The oldest supported Node and this one. They load TypeScript programs with different hooks. */
+const OLDEST = "26.1";
+
+/** The oldest supported Node and this one. Module hooks change often between releases. */
 const OLD_AND_NEW: readonly (readonly [name: string, node: string])[] = [
-  ...(BOKISIM_NODES === undefined ? [] : [["Node 20", nodeOf(20)] as const]),
+  ...(BOKISIM_NODES === undefined ? [] : [[`Node ${OLDEST}`, nodeOf(OLDEST)] as const]),
   ["this Node", process.execPath],
 ];
 
@@ -161,20 +163,19 @@ function digestsOfCheckout(command: readonly string[], cwd: string = package_.di
 }
 
 describe.skipIf(BOKISIM_NODES === undefined)("on Node", { timeout: 300_000 }, () => {
-  // The oldest and the newest supported version.
-  test.each([20, 24])("%d a scenario has the digests that it has in a checkout", async (version) => {
+  test(`${OLDEST} a scenario has the digests that it has in a checkout`, async () => {
     const settings = ["duration=100ms", "warmup=20ms", "replications=1"].flatMap((each) => ["--set", each]);
     for (const scenario of SCENARIOS) {
       const command = ["run", scenario, ...settings, "--json", "--quiet"];
       const expected = await digestsOfCheckout(command);
-      expect(digestsOf(await bokisim(command, nodeOf(version)))).toEqual(expected);
+      expect(digestsOf(await bokisim(command, nodeOf(OLDEST)))).toEqual(expected);
     }
   });
 
-  test("18 the command prints the required version", async () => {
-    const { status, out, err } = await bokisim(["list"], nodeOf(18));
+  test("24 the command prints the required version", async () => {
+    const { status, out, err } = await bokisim(["list"], nodeOf("24"));
     expect({ status, out }).toEqual({ status: 2, out: "" });
-    expect(err).toMatch(/^bokisim needs Node 20 or newer, and this is Node 18\.[\d.]+\n$/);
+    expect(err).toMatch(/^bokisim needs Node 26 or newer, and this is Node 24\.[\d.]+\n$/);
   });
 });
 
@@ -187,6 +188,7 @@ describe("a custom system", { timeout: 300_000 }, () => {
     write("my-log.ts", PROGRAM);
     write("my-log.js", PROGRAM_IN_JAVASCRIPT);
     write("my-log.mjs", PROGRAM_IN_JAVASCRIPT);
+    write("enum.ts", `${PROGRAM}\nenum Kind { first }\nif (Kind[0] !== "first") throw new Error();\n`);
     write(
       "two.mts",
       'import type { System } from "bokisim/system";\nexport { default } from "./my-log.ts";\n',
@@ -201,15 +203,18 @@ describe("a custom system", { timeout: 300_000 }, () => {
     );
   });
 
-  const nodes: (string | number)[] = BOKISIM_NODES === undefined ? ["this"] : [20, 22, 24];
-  const runOn = (node: string | number, args: readonly string[]): Promise<Ended> =>
-    run(typeof node === "number" ? nodeOf(node) : process.execPath, args, { cwd: own() });
+  const nodes: [name: string, command: string[]][] = [
+    ...OLD_AND_NEW.map(([name, node]): [string, string[]] => [name, [node]]),
+    ["a Node that strips no types", [process.execPath, "--no-strip-types"]],
+  ];
+  const runOn = ([node, ...flags]: readonly string[], args: readonly string[]): Promise<Ended> =>
+    run(node!, [...flags, ...args], { cwd: own() });
   const launcher = "../node_modules/bokisim/cli/launch.cjs";
 
-  test.each(nodes)("runs on Node %s, from TypeScript or JavaScript", async (node) => {
+  test.each(nodes)("runs on %s, from TypeScript or JavaScript", async (_, node) => {
     const command = ["run", "my.yaml", "--json", "--quiet", "--load"];
     const expected = await digestsOfCheckout([...command, "my-log.ts"], own());
-    const files = ["./my-log.ts", "my-log.js", "my-log.mjs", "two.mts"];
+    const files = ["./my-log.ts", "my-log.js", "my-log.mjs", "two.mts", "enum.ts"];
     // The manifests that npm install and npm init create.
     for (const [manifest, programs] of [
       ["{}", files],
@@ -225,7 +230,7 @@ describe("a custom system", { timeout: 300_000 }, () => {
     expect(digestsOf(await runOn(node, ["program.mjs"]))).toEqual(expected);
   });
 
-  test.each(nodes)("has its syntax errors located on Node %s", async (node) => {
+  test.each(nodes)("has its syntax errors located on %s", async (_, node) => {
     write("typo.ts", "const a: number = 1;\nlet b: = 2;\nexport default a;\n");
     const { status, err } = await runOn(node, [launcher, "validate", "my.yaml", "--load", "typo.ts"]);
     expect(status).toBe(2);
@@ -318,7 +323,8 @@ describe.skipIf(YARN === undefined)("under Yarn's Plug'n'Play", { timeout: 300_0
   test.each(OLD_AND_NEW)("programs load on %s", async (_, node) => {
     const args = ["run", "my.yaml", "--json", "--quiet", "--no-cache", "--load"];
     const expected = await digestsOfCheckout([...args, "my-log.mjs"], project.directory);
-    for (const file of ["my-log.ts", "my-log.js"]) {
+    project.write("enum.ts", `${PROGRAM}\nenum Kind { first }\n`);
+    for (const file of ["my-log.ts", "my-log.js", "enum.ts"]) {
       const ended = await command([...args, file], node);
       expect(ended, `${file}\n${ended.err}`).toMatchObject({ status: 0, err: "" });
       expect(digestsOf(ended)).toEqual(expected);
@@ -448,30 +454,26 @@ describe("the programs of the guides", { timeout: 300_000 }, () => {
   });
 
   // Async functions depend on internals of Node, and users' tests run on Vite's module runner, unlike ours.
-  // Node 24 is left out, because `npm test` runs these files on it, and the guides' tests below use Vite's runner on it.
-  test.each(BOKISIM_NODES === undefined ? ["this"] : [20, 22, 26])(
-    "bokisim/testing passes its tests on Node %s",
-    async (node) => {
-      const folder = folderOf(`testing on ${node}`);
-      for (const name of ["failures.ts", "isolation.test.ts", "mistakes.test.ts", "semantics.test.ts"])
-        cpSync(join(ROOT, "test/api/testing", name), join(folder, name));
-      const args = [
-        join(ROOT, "node_modules/vitest/vitest.mjs"),
-        "run",
-        "--root",
-        ".",
-        "--testTimeout",
-        "120000",
-      ];
-      const ended = await run(typeof node === "number" ? nodeOf(node) : process.execPath, args, {
-        cwd: folder,
-      });
-      expect(ended, ended.out + ended.err).toMatchObject({
-        status: 0,
-        out: expect.stringContaining("3 passed"),
-      });
-    },
-  );
+  test.each(OLD_AND_NEW)("bokisim/testing passes its tests on %s", async (name, node) => {
+    const folder = folderOf(`testing on ${name}`);
+    for (const name of ["failures.ts", "isolation.test.ts", "mistakes.test.ts", "semantics.test.ts"])
+      cpSync(join(ROOT, "test/api/testing", name), join(folder, name));
+    const args = [
+      join(ROOT, "node_modules/vitest/vitest.mjs"),
+      "run",
+      "--root",
+      ".",
+      "--testTimeout",
+      "120000",
+    ];
+    const ended = await run(node, args, {
+      cwd: folder,
+    });
+    expect(ended, ended.out + ended.err).toMatchObject({
+      status: 0,
+      out: expect.stringContaining("3 passed"),
+    });
+  });
 
   test.each(pages.map(({ page }) => page))("run: %s", async (page) => {
     const { programs } = pages.find((each) => each.page === page)!;

@@ -25,10 +25,12 @@ test.each([
   expect(ended).toEqual({ status: 2, out: "", err: expect.stringMatching(/npm pack.*npm install/s) });
 });
 
-/** The manifest of the package `node`. Its install script would add a folder `bin`. */
-const SKIPPED = { "node_modules/node/package.json": "{}" };
-/** Node 20 cannot run TypeScript, and neither can this Node with these options. */
-const OLD_NODE = "--no-experimental-strip-types";
+const INSTALLED = { "node_modules/zod/package.json": "{}" };
+/** Makes this Node report another version. */
+const OLD_NODE = {
+  ...INSTALLED,
+  "old.cjs": 'Object.defineProperty(process.versions, "node", { value: "24.21.0" });',
+};
 
 /** Runs a command line as npm runs a script, in a clone that has the given files. */
 function inClone(files: Record<string, string>, line: string, options: string): Promise<Ended> {
@@ -41,29 +43,31 @@ function inClone(files: Record<string, string>, line: string, options: string): 
   return run("sh", ["-c", line], { cwd, env });
 }
 
-/** These scripts work on Node 20. */
-const PORTABLE = ["typecheck", "lint", "format", "build", "prepack", "postpack", "postprepare"];
-
-test.each([
-  ...Object.entries(manifest.scripts).filter(([name]) => !PORTABLE.includes(name)),
+/** These scripts run only other tools, or are part of `npm ci` and `npm pack`. */
+const UNCHECKED = ["typecheck", "format", "build", "prepack", "postprepare"];
+const STARTS = [
+  ...Object.entries(manifest.scripts).filter(([name]) => !UNCHECKED.includes(name)),
   ["npx bokisim", "node cli/launch.cjs"],
-])("%s names the skipped install script and the remedy", async (_, line) => {
-  expect(await inClone(SKIPPED, line, OLD_NODE)).toEqual({
+];
+
+test.each(STARTS)("%s names the version of Node that the manifest requires", async (_, line) => {
+  expect(await inClone(OLD_NODE, line, "--require ./old.cjs")).toEqual({
     status: 2,
     out: "",
-    err: expect.stringMatching(/install script of the package "node".*npm rebuild node/s),
+    err: `bokisim needs Node ${manifest.engines.node.replace(">=", "")} or newer, and this is Node 24.21.0\n`,
   });
 });
 
-test("a Node that runs TypeScript needs no install script", async () => {
-  expect(await inClone(SKIPPED, manifest.scripts.start, "")).toMatchObject({ status: 0, out: "1\n" });
+test("an installed clone starts", async () => {
+  expect(await inClone(INSTALLED, manifest.scripts.start, "")).toMatchObject({ status: 0, out: "1\n" });
 });
 
-test.each([
-  ["before npm ci", {}, manifest.scripts.start, ""],
-  ["outside npm", { ...SKIPPED, "node_modules/node/bin/node": "" }, "node cli/launch.cjs", OLD_NODE],
-])("a start %s does not blame the install script", async (_, files, line, options) => {
+test.each(
+  [manifest.scripts.start, "node cli/launch.cjs"].flatMap((line) => [
+    [line, "`npm ci`", {}, ""],
+    [line, "Remove --no-strip-types", INSTALLED, "--no-strip-types"],
+  ]),
+)("%s advises %s", async (line, advice, files, options) => {
   const { status, err } = await inClone(files, line, options);
-  expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("`npm ci`") });
-  expect(err).not.toContain("skipped");
+  expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining(advice) });
 });

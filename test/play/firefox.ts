@@ -1,6 +1,5 @@
 /**
- * Drives Firefox through WebDriver BiDi. Playwright needs commands that Firefox ESR lacks, and Puppeteer does not
- * install on Node 20 without warnings.
+ * Drives Firefox through WebDriver BiDi. Playwright needs commands that Firefox ESR lacks.
  */
 
 import { spawn } from "node:child_process";

@@ -7,7 +7,7 @@
  *     <!-- append: first.yaml -->      is added to the end of that file
  *     <!-- edit: first.yaml -->        is a diff of a file of the project
  *     <!-- copy -->                    is `cp -r node_modules/bokisim/FOLDER/. .`
- *     <!-- run -->                     has one `npx` command per line, and each must exit with 0
+ *     <!-- run -->                     has one `npx` or `node` command per line, and each must exit with 0
  *     <!-- run: exit 1 -->             the same, with another exit status for the last command
  *     <!-- output -->                  shows what the commands of the last `run` block printed
  *     <!-- excerpt -->                 must occur in their output; a line of three dots stands for omitted lines

@@ -33,18 +33,18 @@ export class Project {
     applyDiff(join(this.folder, file), diff);
   }
 
-  /** Runs one `npx` command. Throws if it exits with another status. */
+  /** Runs one command. Throws if it exits with another status. */
   run(line: string, expectedStatus: number): Printed {
     const words = line.replace(/\s+#.*/, "").match(/"[^"]*"|\S+/g) ?? [];
-    const [npx, name, ...args] = words.map((word) => word.replaceAll('"', ""));
+    const [first, ...rest] = words.map((word) => word.replaceAll('"', ""));
     const programs: Record<string, string[]> = {
       "npx bokisim": [join(this.installed, "cli/launch.cjs")],
       "npx vitest": [join(ROOT, "node_modules/vitest/vitest.mjs")],
-      // This Node runs TypeScript itself.
-      "npx tsx": [],
+      node: [],
     };
-    const program = programs[`${npx} ${name}`];
-    if (program === undefined) throw new Error(`Expected npx with bokisim, vitest or tsx, found "${line}".`);
+    const [name, args] = first === "npx" ? [`npx ${rest[0]}`, rest.slice(1)] : [String(first), rest];
+    const program = programs[name];
+    if (program === undefined) throw new Error(`Expected npx bokisim, npx vitest or node, found "${line}".`);
     const { status, stdout, stderr } = spawnSync(process.execPath, [...program, ...args], {
       cwd: this.folder,
       encoding: "utf8",

@@ -51,6 +51,6 @@ export const EXAMPLES: readonly Example[] = [
   {
     name: "scripts",
     summary: "call the simulation kernel and a history checker directly",
-    command: "npx tsx skew.mts",
+    command: "node skew.mts",
   },
 ];

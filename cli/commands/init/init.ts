@@ -17,8 +17,8 @@ ${EXAMPLES.map(({ name, summary }) => `  bokisim init ${name.padEnd(16)} ${summa
 
 init also copies any scenario that \`bokisim list\` shows, with its application.`;
 
-/** The packages that the examples' tests import, with what to install. Vitest 5 fails on Node 20. */
-const TEST_PACKAGES: Readonly<Record<string, string>> = { vitest: "vitest@4", "fast-check": "fast-check@4" };
+/** The packages that the examples' tests import. */
+const TEST_PACKAGES: readonly string[] = ["vitest", "fast-check"];
 
 export function addInit(program: Command, services: Services): void {
   program
@@ -51,7 +51,7 @@ async function templateNamed(name: string, services: Services): Promise<Template
 function describeCopy({ files, command, notes }: Template, created: readonly string[]): string {
   const isMissing = (name: string): boolean =>
     [...files.values()].some((text) => text.includes(` from "${name}`)) && !isInstalled(name);
-  const packages = Object.entries(TEST_PACKAGES).flatMap(([name, range]) => (isMissing(name) ? [range] : []));
+  const packages = TEST_PACKAGES.filter(isMissing);
   const lines = [...files.keys()].map((path) =>
     created.includes(path) ? `Created ${path}` : `Kept ${path}, which is identical`,
   );

@@ -9,7 +9,6 @@ import {
 import { affectedByFaults } from "../../../models/system/operations/trace.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import type { Replication } from "../../replication/build.ts";
 import { recordTrial } from "./evaluate-trial.ts";
@@ -27,13 +26,13 @@ export function listSingleFaults(space: FaultSpace, seed: number): OperationFaul
   const scenario = scenarioWith(space, baseOf(space), generateTrial(space, seed, 0));
   const pilot = recordTrial(scenario, space.healNanos + OVERRUN_NANOS);
   const isEligible = eligibleIn(space, pilot);
-  const chosen = [...groupBy(pilot.monitor!.requests, ({ method }) => method).values()].flatMap(
+  const chosen = [...Map.groupBy(pilot.monitor!.requests, ({ method }) => method).values()].flatMap(
     (ofMethod) => {
-      const calls = [...groupBy(ofMethod, ({ call }) => call).values()].filter((call) =>
+      const calls = [...Map.groupBy(ofMethod, ({ call }) => call).values()].filter((call) =>
         call.some(isEligible),
       );
       // The number of reads mostly depends on caches, not on the path through the code.
-      const paths = groupBy(calls, (call) =>
+      const paths = Map.groupBy(calls, (call) =>
         call.flatMap((each) => (each.hasEffect ? each.description : [])).join(),
       );
       return [...paths.values()]

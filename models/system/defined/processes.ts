@@ -6,7 +6,6 @@
 import type { Address } from "../../../sim/machine.ts";
 import type { Process } from "../../../sim/processes/process.ts";
 import { type Distribution, largest } from "../../../sim/random/distribution.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import { SECOND } from "../../../sim/units.ts";
 import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../constants/hardware.ts";
 import type { AnyDefinition } from "../definition.ts";
@@ -66,7 +65,7 @@ export function faultRolesIn(system: AnyDefinition, settings: Values): FaultRole
 }
 
 const namesBy = (processes: readonly Process[], keyOf: (process: Process) => string): Map<string, string[]> =>
-  new Map([...groupBy(processes, keyOf)].map(([key, own]) => [key, own.map(({ name }) => name)]));
+  new Map([...Map.groupBy(processes, keyOf)].map(([key, own]) => [key, own.map(({ name }) => name)]));
 
 function build(system: AnyDefinition, settings: Values): SystemDeployment {
   return createSystem(system, {

@@ -1,6 +1,5 @@
 /** Turns a trace into the text that explains a failure: the faults, each operation, and likely causes. */
 
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import { sourceLineOf } from "../user-code/source-line.ts";
 import { STALL_NANOS } from "./faults.ts";
@@ -85,7 +84,7 @@ function relevantCalls(trace: OperationTrace): ReadonlySet<TracedCall> | undefin
   const faulted = entries.flatMap(({ call, event }) => (event.kind === "fault" ? call : []));
   if (faulted.length === 0) return undefined;
   const isAffected = affectedByFaults(trace);
-  const byMethod = groupBy([...new Set(entries.map(({ call }) => call))], ({ method }) => method);
+  const byMethod = Map.groupBy([...new Set(entries.map(({ call }) => call))], ({ method }) => method);
   const others = [...byMethod.values()].flatMap((calls) => [
     ...calls.filter(isAffected).slice(0, AFFECTED_CALLS_MAX),
     calls.at(-1)!,

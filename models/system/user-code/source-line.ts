@@ -11,7 +11,7 @@ const FRAMES = 9;
 export function captureSite(frames = FRAMES): Site {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = frames;
-  // On Node.js 20, `Error.captureStackTrace` would format the trace immediately, with the source maps of a test runner.
+  // The trace stays unformatted until it is read, which saves applying the source maps of a test runner.
   const site = new Error();
   Error.stackTraceLimit = stackTraceLimit;
   return site;

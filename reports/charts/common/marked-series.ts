@@ -1,6 +1,5 @@
 /** Shared parts of charts whose series have markers, and so are distinguishable without colour. */
 
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { Row } from "./chart.ts";
 import { colourOf, markersOf } from "./colours.ts";
 
@@ -39,7 +38,7 @@ export function legibleNotes(rows: readonly Row[], position: string, heightOf: (
  * rows must be in order. Successive lines are staggered, so that their markers do not hide each other.
  */
 export function markerRows<One extends Row>(rows: readonly One[], lineOf: (row: One) => string): One[] {
-  const lines = [...groupBy(rows, lineOf).values()];
+  const lines = [...Map.groupBy(rows, lineOf).values()];
   return lines.flatMap((line, i) => {
     const step = Math.max(1, line.length / MARKERS_PER_LINE);
     const offset = (i + 0.5) / lines.length;

@@ -19,7 +19,6 @@ import {
 import type { ServiceResult } from "../../../experiments/result/result.ts";
 import { MAIN_LOSS_MIN } from "../../../experiments/run/health.ts";
 import { mean, sum } from "../../../sim/metrics/sum.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { Unavailability } from "./effect-text.ts";
 
 /** A fault's impact on one affected operation. Durations are those of the worst occurrence. */
@@ -61,10 +60,10 @@ function recoveredNanosOf(impacts: readonly Impact[], episodes: readonly Episode
 
 /** Returns the operations that a fault affected. The main one or else the worst one comes first. */
 export function costsOf(episodes: readonly Episode[], main?: string): Cost[] {
-  const byOperation = groupBy(comparableOf(episodes).filter(isAffected), ({ operation }) => operation);
+  const byOperation = Map.groupBy(comparableOf(episodes).filter(isAffected), ({ operation }) => operation);
   const costs = [...byOperation].map(([operation, impacts]): Cost => {
     // Counts and totals describe one replication: the one that lost most.
-    const [worst] = [...groupBy(episodes, ({ periods }) => periods[0]!.replication).values()]
+    const [worst] = [...Map.groupBy(episodes, ({ periods }) => periods[0]!.replication).values()]
       .map((own) => comparableOf(own).filter((each) => each.operation === operation))
       .sort((a, b) => lostNanosIn(b) - lostNanosIn(a));
     const partial = partialOutageIn(worst!);
@@ -128,7 +127,7 @@ export function unaffectedOf(
   episodes: readonly Episode[],
 ): Record<"spared" | "unclear" | "inconclusive", string[]> {
   const found = { spared: [] as string[], unclear: [] as string[], inconclusive: [] as string[] };
-  for (const [operation, impacts] of groupBy(comparableOf(episodes), (each) => each.operation)) {
+  for (const [operation, impacts] of Map.groupBy(comparableOf(episodes), (each) => each.operation)) {
     if (impacts.some(isAffected)) continue;
     const seen = impacts.filter(({ recovery }) => recovery.kind === "recovered");
     const isUnclear = seen.some(({ unchanged }) => unchanged === false);

@@ -8,7 +8,6 @@ import type { WindowChange } from "../../../experiments/result/windows.ts";
 import { mainOperation } from "../../../experiments/run/operation-order.ts";
 import { largestChange } from "../../../experiments/windows/changes.ts";
 import { type Window, windowsIn } from "../../../experiments/windows/combine.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import { formatCount, formatDuration, formatNanos } from "../../render/format.ts";
 import { changeSuffix, outageClauses, percentOf } from "./effect-text.ts";
 import { type Cost, comparableOf, costsOf, meanOf, unaffectedOf } from "./fault-impact.ts";
@@ -40,7 +39,7 @@ export function changesAfter({ viewChanges }: FaultsResult, episodes: readonly E
         .map((change, number) => ({ change, number })),
     )
     .sort((a, b) => a.change.frozenNanos - b.change.frozenNanos);
-  const groups = groupBy(numbered, ({ change, number }) => `${number} ${causeOf(change)}`);
+  const groups = Map.groupBy(numbered, ({ change, number }) => `${number} ${causeOf(change)}`);
   return [...groups.values()].map((group) => ({
     cause: causeOf(group[0]!.change),
     phases: new Map(
@@ -232,7 +231,7 @@ export function untouchedFaults(variants: readonly VariantResult[]): string[] {
       .filter(({ periods }) => periods.every(({ untouched }) => untouched))
       .map(({ fault, periods }) => ({ variant, fault, kind: periods[0]!.kind })),
   );
-  return [...groupBy(found, ({ fault }) => fault)].slice(0, SENTENCES_MAX).map(([fault, own]) => {
+  return [...Map.groupBy(found, ({ fault }) => fault)].slice(0, SENTENCES_MAX).map(([fault, own]) => {
     const where =
       own.length === variants.length ? "" : ` in ${own.map(({ variant }) => `"${variant}"`).join(", ")}`;
     return `The fault "${fault}" touched nothing${where}: ${UNTOUCHED[own[0]!.kind]}.`;

@@ -9,7 +9,6 @@ import type {
 } from "../../../experiments/result/result.ts";
 import { type Estimate, estimate, sectioningInterval } from "../../../sim/metrics/statistics.ts";
 import { mean } from "../../../sim/metrics/sum.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import { estimateNanos, formatDuration, formatNanos, onOneLine } from "../../render/format.ts";
 import {
   type Cell,
@@ -32,7 +31,7 @@ export const FAULT_NAME = { shortenTo: 39 } as const;
 export function faultGroups(
   periods: readonly FaultPeriodResult[],
 ): readonly { readonly fault: string; readonly periods: readonly FaultPeriodResult[] }[] {
-  const groups = groupBy(
+  const groups = Map.groupBy(
     periods.toSorted((a, b) => a.fromNanos - b.fromNanos),
     ({ fault }) => fault,
   );
@@ -49,7 +48,7 @@ export interface EpisodeGroup {
 export function episodeGroups(periods: readonly FaultPeriodResult[]): EpisodeGroup[] {
   // Order labels the same way in every episode, whichever of its faults started first.
   const labels = faultGroups(periods).map(({ fault }) => fault);
-  const groups = groupBy(episodesOf(periods), (episode) =>
+  const groups = Map.groupBy(episodesOf(periods), (episode) =>
     labels.filter((label) => episode.periods.some(({ fault }) => fault === label)).join(" + "),
   );
   return [...groups].map(([fault, episodes]) => ({ fault, episodes }));
@@ -153,7 +152,7 @@ interface ChangeGroup {
 
 /** Groups the view changes of all replications by view and cause. */
 export function changeGroups(changes: readonly ViewChangeResult[]): ChangeGroup[] {
-  const groups = groupBy(changes, (change) => `${change.viewId} ${causeOf(change)}`);
+  const groups = Map.groupBy(changes, (change) => `${change.viewId} ${causeOf(change)}`);
   return [...groups.values()].map((group) => {
     const first = group[0]!;
     return {

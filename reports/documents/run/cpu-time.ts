@@ -1,7 +1,6 @@
 /** The tables of CPU time by kind of work. */
 
 import type { CpuTimeResult, CpuUsage, VariantResult } from "../../../experiments/result/result.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import {
   estimateNanos,
   estimateNumber,
@@ -57,7 +56,7 @@ export function commonOperation(groups: readonly VariantCpuTime[]): string | und
 
 /** Returns tables for each group of hosts. Several variants are side by side. */
 export function cpuTimeTables(variants: readonly VariantResult[]): Table[] {
-  const byHosts = [...groupBy(cpuTimesOf(variants), ({ hosts }) => hosts).values()];
+  const byHosts = [...Map.groupBy(cpuTimesOf(variants), ({ hosts }) => hosts).values()];
   const tables = byHosts.flatMap((groups) =>
     variants.length === 1 ? [variantTable(groups[0]!)] : comparisonTables(groups),
   );

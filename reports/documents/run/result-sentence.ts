@@ -6,7 +6,6 @@ import { latencyOf } from "../../../experiments/run/latency.ts";
 import { isCustom, isStep, mainOperation } from "../../../experiments/run/operation-order.ts";
 import { largestChange, largestOf, sizeOf } from "../../../experiments/windows/changes.ts";
 import { windowsIn } from "../../../experiments/windows/combine.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import { formatTimes, listed } from "../../render/format.ts";
 import { changeClause, FIGURE_NAMES } from "../faults/effect-text.ts";
 import { formatOf } from "../metrics.ts";
@@ -93,7 +92,7 @@ const isClear = ({ factor, isUnclear }: Range): boolean => !isUnclear && factor 
  * these differ only in their first part, so that one system's lowest load is not compared with another's highest.
  */
 function comparableSets(variants: readonly VariantResult[]): (readonly VariantResult[])[] {
-  const sets = [...groupBy(variants, sharedPartOf).values()].filter(
+  const sets = [...Map.groupBy(variants, sharedPartOf).values()].filter(
     (set) => set.length > 1 && sharedPartOf(set[0]!) !== "",
   );
   return 2 * sets.flat().length > variants.length ? sets : [variants];

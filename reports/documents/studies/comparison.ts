@@ -11,7 +11,6 @@ import { shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";
 import { warningsIn } from "../../../experiments/warnings/stored.ts";
 import { BASELINE_METRICS, isLatencyMetric, type Metric } from "../../../scenarios/format/metrics.ts";
 import { counted } from "../../../sim/counts.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { ShownEstimate } from "../../render/format.ts";
 import {
   estimateCell,
@@ -286,7 +285,7 @@ function differencesOf({ variants, seeds }: ComparisonResult, index = 0): string
 
 /** Explains a comparison in which the variants have different main operations. */
 function mainOperationsOf({ variants }: ComparisonResult): string[] {
-  const groups = [...groupBy(variants, ({ compared }) => compared[0]!.operation)];
+  const groups = [...Map.groupBy(variants, ({ compared }) => compared[0]!.operation)];
   const uses = groups.map(
     ([operation, own]) => `${operation} with ${own.map(({ variant }) => `"${variant}"`).join(", ")}`,
   );

@@ -15,7 +15,6 @@ import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { SweepRun } from "../../../experiments/sweep/sweep-types.ts";
 import { distinctWarnings } from "../../../experiments/warnings/merge.ts";
 import type { Metric } from "../../../scenarios/format/metrics.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import { formatDuration, listed, nanosUnit, onOneLine } from "../../render/format.ts";
 import { type Cell, numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";
 import { findingSentences } from "../findings.ts";
@@ -99,7 +98,7 @@ export function costSentence(cell: FaultCell, chosen?: ChosenMetric): string {
 
 /** Ranks the worst few faults of each variant. The variant with the worst fault comes first. */
 export function worstSentences(cells: readonly FaultCell[], chosen?: ChosenMetric): string[] {
-  return [...groupBy(worstFirst(cells, chosen), ({ variant }) => variant)].flatMap(([variant, own]) => {
+  return [...Map.groupBy(worstFirst(cells, chosen), ({ variant }) => variant)].flatMap(([variant, own]) => {
     const worst = own.filter(isHarmful).slice(0, WORST_SHOWN);
     if (worst.length === 0 && own.some(({ state }) => state === "no load"))
       return `The matrix measured nothing${withVariant(variant)}: even without faults, no operation completes during their time.`;
@@ -114,7 +113,7 @@ const findingsOfAll = (runs: readonly SweepRun[]): Finding[] =>
 
 /** Returns the problems of each variant that are not the cost of one fault. */
 export function commonProblems(cells: readonly FaultCell[]): { failures: string[]; warnings: string[] } {
-  const assessed = [...groupBy(cells, ({ variant }) => variant)].map(([variant, own]) => {
+  const assessed = [...Map.groupBy(cells, ({ variant }) => variant)].map(([variant, own]) => {
     const runs = own.flatMap(({ point }) => runsAt(point));
     const harmless = own.filter((cell) => !isHarmful(cell)).flatMap(({ point }) => runsAt(point));
     return {
@@ -180,10 +179,10 @@ export function matrixTables(
     const tone = isBroken(cell) ? "bad" : isHarmful(cell) ? "warning" : "quiet";
     return { text, interval: remark.replace("not recovered", "unrecovered") || null, tone };
   };
-  return [...groupBy(cells, ({ variant }) => variant)].map(([variant, own]) =>
+  return [...Map.groupBy(cells, ({ variant }) => variant)].map(([variant, own]) =>
     tableOf(
       variant,
-      [...groupBy(own, ({ role }) => role).values()],
+      [...Map.groupBy(own, ({ role }) => role).values()],
       [
         textColumn(variant || "role", ([first]) => first!.role, { wrapAt: 24 }),
         ...over.at(-1)!.values.map((kind) =>

@@ -5,7 +5,6 @@ import { runsAt, type SweepQuestion, type SweepSubject } from "../../../experime
 import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import { hasVariantFactor, sweepsByLine } from "../../../experiments/sweep/variant-factor.ts";
 import { abridged } from "../../../scenarios/format/problems.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { Table } from "../../render/table-description.ts";
 import {
   isMeasured,
@@ -43,7 +42,7 @@ export function operationSentences(result: SweepResult, question: SweepQuestion)
       ? []
       : [`There is no operation "${question.operation}" in ${quoted(without)}.`];
   }
-  const groups = [...groupBy(lines, ({ sweep }) => subjectIn(sweep, question).operation)];
+  const groups = [...Map.groupBy(lines, ({ sweep }) => subjectIn(sweep, question).operation)];
   const each = groups.map(([operation, own]) => `${operation} in ${quoted(own)}`);
   return [`Each variant is measured by its main operation: ${each.join("; ")}.`];
 }

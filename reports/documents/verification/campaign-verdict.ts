@@ -5,7 +5,6 @@ import { faultModelOf } from "../../../experiments/fuzz/coverage.ts";
 import { fuzzTargetOf } from "../../../models/registry.ts";
 import { type CampaignFault, isOptionalFault } from "../../../models/system/fuzz/fault-kinds.ts";
 import type { FaultModel } from "../../../models/system/fuzz/fuzzing.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import { formatCount } from "../../render/format.ts";
 import { type Colours, paragraph } from "../../render/text-table.ts";
 
@@ -44,7 +43,7 @@ export const detailsHint = (colours: Colours): string =>
 
 function missedFaults({ campaign, faults }: CampaignResult): string[] {
   const model = faultModelOf(fuzzTargetOf(campaign), campaign);
-  return [...groupBy(faults.missed, (kind) => whyMissed(kind, model))].map(
+  return [...Map.groupBy(faults.missed, (kind) => whyMissed(kind, model))].map(
     ([why, kinds]) => `Never occurred: ${kinds.join(", ")} (${why}).`,
   );
 }
@@ -52,7 +51,7 @@ function missedFaults({ campaign, faults }: CampaignResult): string[] {
 function leftOutFaults({ campaign, faults }: CampaignResult): string[] {
   if (campaign.calm) return ["Left out: every kind of fault, because of --no-faults."];
   const model = faultModelOf(fuzzTargetOf(campaign), campaign);
-  return [...groupBy(faults.leftOut, (kind) => whyLeftOut(kind, model))].map(
+  return [...Map.groupBy(faults.leftOut, (kind) => whyLeftOut(kind, model))].map(
     ([why, kinds]) =>
       `Left out: ${kinds.join(", ")} (${why ?? `add any with --faults, as in --faults ${kinds[0]}`}).`,
   );

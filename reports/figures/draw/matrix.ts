@@ -1,6 +1,5 @@
 /** Draws a fault matrix as a heat map. The panels are stacked, so that each kind of fault has one column. */
 
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { Row } from "../../charts/common/chart.ts";
 import { tooltipFor } from "../../charts/common/parts.ts";
 import { type Figure, namesIn } from "../figure.ts";
@@ -14,7 +13,7 @@ const BROKEN_COLOUR = "#5b1f78";
 export function drawMatrix(figure: Figure, { page }: Layout): Drawing {
   const labels: string[] = [];
   const headings: Row[] = [];
-  const rows = [...groupBy(figure.points, ({ series }) => series)].flatMap(([series, points]) => {
+  const rows = [...Map.groupBy(figure.points, ({ series }) => series)].flatMap(([series, points]) => {
     if (series !== "") headings.push({ line: labels.push("") - 1, series });
     const roles = namesIn({ points }, "group");
     const first = labels.push(...roles) - roles.length;

@@ -2,7 +2,6 @@
 
 import type { CapacityResult, CapacityVariant, CurvePoint } from "../../../experiments/capacity/result.ts";
 import { estimate } from "../../../sim/metrics/statistics.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import { type Caveat, type Configuration, exactly, type SavedResult, totalsOf } from "./configuration.ts";
 
 const CURVE_FIELDS: Readonly<Record<string, "completedPerSecond" | "p50Nanos" | "p99Nanos">> = {
@@ -50,9 +49,9 @@ function caveatOf({ violated = [], unsettled }: CapacityVariant): Caveat | undef
  */
 function alikeLoads(curve: readonly CurvePoint[]): CurvePoint[][] {
   const ascending = curve.toSorted((a, b) => a.offeredPerSecond - b.offeredPerSecond);
-  const seeds = [...groupBy(ascending, ({ seed }) => seed).values()];
+  const seeds = [...Map.groupBy(ascending, ({ seed }) => seed).values()];
   if (seeds.some(({ length }) => length !== seeds[0]!.length))
-    return [...groupBy(ascending, ({ offeredPerSecond }) => offeredPerSecond).values()];
+    return [...Map.groupBy(ascending, ({ offeredPerSecond }) => offeredPerSecond).values()];
   return (seeds[0] ?? []).map((_, place) => seeds.map((own) => own[place]!));
 }
 

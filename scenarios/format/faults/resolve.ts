@@ -10,7 +10,6 @@ import type {
   TimedFault,
 } from "../../../sim/faults/fault.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import { formatQuantity, formatShare, TIME } from "../quantity.ts";
 import type { CommonFields } from "../schema-common.ts";
 import { FAULT_KIND_NAMES, type FaultKindName } from "./schema.ts";
@@ -39,7 +38,7 @@ export function resolveFaults(
   const timedLabels: string[] = [];
   const repeatedLabels: string[] = [];
   const resolved = faults.map((fields) => ({ fields, ...resolveFault(fields, hostsAndZones) }));
-  const byLabel = groupBy(resolved, ({ label }) => label);
+  const byLabel = Map.groupBy(resolved, ({ label }) => label);
   for (const { fields, fault, label: shared } of resolved) {
     // Reports pool the faults that have one label, which is right only for repetitions of one fault.
     const kinds = new Set(byLabel.get(shared)!.map((each) => JSON.stringify([each.fault, each.fields.for])));

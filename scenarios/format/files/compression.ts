@@ -1,7 +1,6 @@
 /** Decompresses gzip and Zstandard files, and verifies their checksums. */
 
-import { gunzipSync } from "node:zlib";
-import libraries from "../../recordings/libraries.cjs";
+import { constants, gunzipSync, zstdDecompressSync } from "node:zlib";
 import { ScenarioError } from "../problems.ts";
 
 const ZSTD_MAGIC = 0xfd2fb528;
@@ -42,7 +41,7 @@ export function decompress(bytes: Buffer, file: string, limit: SizeLimit): Buffe
   try {
     return compression === "gzip"
       ? gunzipSync(bytes, { maxOutputLength: limit.bytes })
-      : unzstd(bytes, limit.bytes);
+      : unzstdFile(bytes, limit.bytes);
   } catch (error) {
     const { code, message: cause } = error as NodeJS.ErrnoException;
     const message =
@@ -53,26 +52,21 @@ export function decompress(bytes: Buffer, file: string, limit: SizeLimit): Buffe
   }
 }
 
-/** Node 20 has no Zstandard, and fzstd ignores checksums, so this function checks each frame itself. */
-function unzstd(bytes: Buffer, bytesMax: number): Buffer {
+/** Decompresses Zstandard frames, including those of `zstd --long`, whose window Node rejects by default. */
+export const unzstd = (bytes: Uint8Array, maxOutputLength?: number): Buffer =>
+  zstdDecompressSync(bytes, { maxOutputLength, params: { [constants.ZSTD_d_windowLogMax]: 31 } });
+
+/** Splits a file into frames, because Node knows no length prefixes and ignores whatever follows a frame. */
+function unzstdFile(bytes: Buffer, bytesMax: number): Buffer {
   const isPrefixed = !isFrameAt(bytes, 0);
   const parts: Buffer[] = [];
   let total = 0;
   for (let at = 0; at < bytes.length;) {
     if (isPrefixed) at += PREFIX_BYTES;
-    const { end, hasChecksum } = frameAt(bytes, at);
-    const blocks: Buffer[] = [];
-    new (libraries.zstd().Decompress)((block) => {
-      total += block.length;
-      if (total > bytesMax) throw Object.assign(new Error("too large"), { code: "ERR_BUFFER_TOO_LARGE" });
-      blocks.push(Buffer.from(block));
-    }).push(bytes.subarray(at, end), true);
-    const content = Buffer.concat(blocks);
-    if (
-      hasChecksum &&
-      Number(libraries.xxhash().xxhash64(content) & 0xffffffffn) !== bytes.readUInt32LE(end - 4)
-    )
-      throw new Error("incorrect checksum");
+    const end = endOfFrame(bytes, at);
+    const content = unzstd(bytes.subarray(at, end), Math.max(1, bytesMax - total));
+    total += content.length;
+    if (total > bytesMax) throw Object.assign(new Error("too large"), { code: "ERR_BUFFER_TOO_LARGE" });
     parts.push(content);
     // Each of the Collector's frames is one document, without a line break.
     if (isPrefixed) parts.push(Buffer.from("\n"));
@@ -82,15 +76,14 @@ function unzstd(bytes: Buffer, bytesMax: number): Buffer {
 }
 
 /** Finds the end of a frame from its header and the headers of its blocks (RFC 8878, section 3.1). */
-function frameAt(bytes: Buffer, start: number): { readonly end: number; readonly hasChecksum: boolean } {
+function endOfFrame(bytes: Buffer, start: number): number {
   const within = (end: number): number => {
     if (end > bytes.length) throw new Error("unexpected end of file");
     return end;
   };
   within(start + 8);
   if (!isFrameAt(bytes, start)) throw new Error("invalid frame");
-  if (isSkippable(bytes.readUInt32LE(start)))
-    return { end: within(start + 8 + bytes.readUInt32LE(start + 4)), hasChecksum: false };
+  if (isSkippable(bytes.readUInt32LE(start))) return within(start + 8 + bytes.readUInt32LE(start + 4));
   const flags = bytes[start + 4]!;
   const singleSegment = (flags >> 5) & 1;
   const hasChecksum = (flags & 4) !== 0;
@@ -101,5 +94,5 @@ function frameAt(bytes: Buffer, start: number): { readonly end: number; readonly
     isLast = (header & 1) === 1;
     at += 3 + (isRun ? 1 : header >> 3);
   }
-  return { end: within(at + (hasChecksum ? 4 : 0)), hasChecksum };
+  return within(at + (hasChecksum ? 4 : 0));
 }

@@ -1,7 +1,6 @@
 /** Finds operations that behave differently for different callers, such as `POST /graphql`. */
 
 import { mean } from "../../../sim/metrics/sum.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import { calleesOf, type Execution, lengthOf, operationKey, type RecordedRequest } from "../executions.ts";
 import { ascending, distributionsDiffer, quantile } from "../numbers.ts";
 import type { Failures } from "./failures.ts";
@@ -31,7 +30,7 @@ export function findVariants(
   const contexts: Context[] = [];
   const isBelow = (each: Execution): boolean => failures.get(each) === "below";
   function collect(level: readonly Execution[]): void {
-    for (const executions of groupBy(level, (each) => operationKey(each) + isBelow(each)).values()) {
+    for (const executions of Map.groupBy(level, (each) => operationKey(each) + isBelow(each)).values()) {
       contexts.push({
         executions,
         durations: ascending(executions.map(lengthOf)),
@@ -44,7 +43,7 @@ export function findVariants(
   collect(requests.map(({ entry }) => entry));
 
   const variants = new Map<Execution, number>();
-  for (const alike of groupBy(contexts, ({ executions }) => operationKey(executions[0]!)).values()) {
+  for (const alike of Map.groupBy(contexts, ({ executions }) => operationKey(executions[0]!)).values()) {
     // Each variant is represented by its largest context.
     const leaders: Context[] = [];
     for (const context of alike.sort((a, b) => b.executions.length - a.executions.length)) {

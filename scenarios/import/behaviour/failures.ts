@@ -1,6 +1,5 @@
 /** Finds where each failed request failed, so that the model fails there and a retry of that call can help. */
 
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import {
   descendantsOf,
   type Execution,
@@ -24,8 +23,8 @@ export function findFailures(requests: readonly RecordedRequest[]): Failures {
 
   /** Both lists hold executions of one operation that were reached through the same callers. */
   function locate(failed: readonly Execution[], succeeded: readonly Execution[]): void {
-    const usual = groupBy(succeeded.flatMap(awaitedBy), operationKey);
-    const callers = groupBy(
+    const usual = Map.groupBy(succeeded.flatMap(awaitedBy), operationKey);
+    const callers = Map.groupBy(
       succeeded.flatMap((each) => [...new Set(awaitedBy(each).map(operationKey))]),
       (key) => key,
     );
@@ -44,10 +43,10 @@ export function findFailures(requests: readonly RecordedRequest[]): Failures {
       if (isPassedOn) causes.push(cause);
       else for (const each of descendantsOf(execution)) roles.set(each, "below");
     }
-    for (const [key, own] of groupBy(causes, operationKey)) locate(own, usual.get(key)!);
+    for (const [key, own] of Map.groupBy(causes, operationKey)) locate(own, usual.get(key)!);
   }
 
-  for (const alike of groupBy(requests, ({ entry }) => operationKey(entry)).values()) {
+  for (const alike of Map.groupBy(requests, ({ entry }) => operationKey(entry)).values()) {
     const entries = (failed: boolean): Execution[] =>
       alike.filter((each) => each.failed === failed).map(({ entry }) => entry);
     locate(entries(true), entries(false));

@@ -5,7 +5,6 @@
 
 import { mean, median, sum } from "../../../sim/metrics/sum.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import { ascending, quantile } from "../numbers.ts";
 
 /** A recorded time. `site` identifies the step of the application that will stand for it. */
@@ -40,7 +39,7 @@ const FLOOR_NANOS = 10_000;
 export function findPace<Site>(traces: Traces<Site>): Pace<Site> | undefined {
   if (traces.length < TRACES_MIN) return undefined;
   const typical = new Map(
-    [...groupBy(traces.flat(), ({ site }) => site)].map(([site, own]) => [
+    [...Map.groupBy(traces.flat(), ({ site }) => site)].map(([site, own]) => [
       site,
       median(own.map(({ nanos }) => nanos)) + FLOOR_NANOS,
     ]),
@@ -73,7 +72,7 @@ function correlatedSites<Site>(traces: Traces<Site>, typical: ReadonlyMap<Site, 
     }));
   });
   const sites = new Set<Site>();
-  for (const [site, all] of groupBy(pairs, (each) => each.site)) {
+  for (const [site, all] of Map.groupBy(pairs, (each) => each.site)) {
     const [x, y] = [centred(all.map(({ own }) => own)), centred(all.map(({ rest }) => rest))];
     const needed = Math.max(CORRELATION_MIN, DEVIATIONS_MIN / Math.sqrt(Math.min(all.length, traces.length)));
     if (dot(x, y) > needed * Math.sqrt(dot(x, x) * dot(y, y))) sites.add(site);
@@ -92,7 +91,7 @@ function centred(values: readonly number[]): number[] {
 function errorOfTotals<Site>(traces: Traces<Site>, { sites, factors }: Pace<Site>): number {
   const random = streamFor(1, "pace");
   const pick = <T>(values: readonly T[]): T => values[random.below(values.length)]!;
-  const pools = groupBy(
+  const pools = Map.groupBy(
     traces.flatMap((trace, i) =>
       trace.map(({ site, nanos }) => ({ site, nanos: sites.has(site) ? nanos / factors[i]! : nanos })),
     ),

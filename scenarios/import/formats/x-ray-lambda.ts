@@ -7,7 +7,6 @@
  */
 
 import { median } from "../../../sim/metrics/sum.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
 import { type AwsRole, type ColdStart, type Span, spanKey, type Tally } from "../span.ts";
 
@@ -27,7 +26,7 @@ export function resolveLambdaSegments(spans: readonly Span[], notes: Tally): rea
   if (!spans.some(({ awsRole }) => awsRole !== undefined)) return spans;
   const byKey = new Map(spans.map((span) => [spanKey(span), span]));
   const distinct = [...byKey.values()];
-  const byParent = groupBy(distinct, parentKey);
+  const byParent = Map.groupBy(distinct, parentKey);
   const tree: Segments = {
     parentOf: (span) => byKey.get(parentKey(span)),
     childrenOf: (span, role) =>
@@ -117,7 +116,7 @@ function withoutWork(span: Span, { parentOf, childrenOf }: Segments): Span[] {
  */
 function coldStartsOf(executions: readonly Span[], { childrenOf }: Segments): Map<string, ColdStart> {
   const found = new Map<string, ColdStart>();
-  for (const own of groupBy(executions, ({ service }) => service).values()) {
+  for (const own of Map.groupBy(executions, ({ service }) => service).values()) {
     const starts = own.map((execution) => {
       const [handler = execution] = childrenOf(execution, "function");
       const inits = [...new Set([execution, handler])].flatMap((each) => childrenOf(each, "init"));

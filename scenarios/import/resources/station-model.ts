@@ -7,7 +7,6 @@
 
 import { mean, sum } from "../../../sim/metrics/sum.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { Timed } from "../executions.ts";
 import { ascending, distributionsDiffer, quantile } from "../numbers.ts";
 import { hasAllArrivals } from "../recording.ts";
@@ -75,7 +74,7 @@ export class StationModel {
   constructor(station: Station) {
     this.station = station;
     this.canConfirm = station.loads.every(({ recording }) => hasAllArrivals(recording));
-    const groups = groupBy(station.loads[0]!.visits, (visit) => visit.class);
+    const groups = Map.groupBy(station.loads[0]!.visits, (visit) => visit.class);
     let [from, squares] = [0, 0];
     for (const [name, own] of groups) {
       own.sort((a, b) => a.nanos - b.nanos);
@@ -190,15 +189,15 @@ export class StationModel {
     const arrivals = passes.flat().map(({ visit }) => visit);
     const random = streamFor(1, "times");
     const picks = new Int32Array(arrivals.length);
-    for (const [name, own] of groupBy([...arrivals.keys()], (i) => arrivals[i]!.class)) {
+    for (const [name, own] of Map.groupBy([...arrivals.keys()], (i) => arrivals[i]!.class)) {
       const { from, count } = this.classes.get(name)!;
       // Shuffled quantiles have exactly the recorded distribution, which independent samples would not.
       const shuffled = own.map((i) => ({ i, order: random.next32() })).sort((a, b) => a.order - b.order);
       for (const [rank, { i }] of shuffled.entries())
         picks[i] = from + Math.floor(((rank + 0.5) * count) / own.length);
     }
-    const indices = groupBy([...arrivals.keys()], (i) => arrivals[i]!.station);
-    const parts = [...groupBy(visits, ({ station }) => station)].map(([name, own]) => ({
+    const indices = Map.groupBy([...arrivals.keys()], (i) => arrivals[i]!.station);
+    const parts = [...Map.groupBy(visits, ({ station }) => station)].map(([name, own]) => ({
       arrivals: indices.get(name)!,
       recorded: Float64Array.from(own, ({ nanos }) => nanos).sort(),
     }));
@@ -211,7 +210,7 @@ const timesIn = ({ passes, picks }: Trial, needed: Float64Array, queue: Queue): 
 
 /** Returns the times of each service or store in ascending order. */
 function timesByStation(pass: Pass, times: readonly number[]): Map<string, number[]> {
-  const groups = groupBy([...pass.keys()], (i) => pass[i]!.visit.station);
+  const groups = Map.groupBy([...pass.keys()], (i) => pass[i]!.visit.station);
   return new Map([...groups].map(([name, own]) => [name, ascending(own.map((i) => times[i]!))]));
 }
 

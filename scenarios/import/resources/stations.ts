@@ -1,7 +1,6 @@
 /** Sorts the recorded work by station: the service or store at which it may have queued. */
 
 import { sum } from "../../../sim/metrics/sum.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import { type Execution, lengthOf, operationKey, type Timed } from "../executions.ts";
 import { ascending, quantile } from "../numbers.ts";
 import { excessNanos, ownNanos } from "../overhead.ts";
@@ -52,7 +51,9 @@ export function stationsOf(recordings: readonly Recording[]): Station[] {
   const kindOf = ({ source }: Visit): Station["kind"] => ("service" in source ? "service" : "store");
   const transportOf = ({ source }: Visit): number =>
     "service" in source ? Math.max(0, excessNanos(source)) : 0;
-  const grouped = recordings.map((each) => groupBy(visitsOf(each), (visit) => kindOf(visit) + visit.station));
+  const grouped = recordings.map((each) =>
+    Map.groupBy(visitsOf(each), (visit) => kindOf(visit) + visit.station),
+  );
   const starts = recordings.map(({ requests }) => startsOf(requests));
   return [...grouped[0]!].map(([key, first]) => {
     // Many servers start their span only when a thread takes the call, so their queue looks like slow transport.
@@ -131,7 +132,7 @@ function visitsOf({ requests, failures }: Recording): Visit[] {
 /** Counts the instances that were in use at the same time, so that a restart does not add a replica. */
 function replicasOf(visits: readonly Visit[], starts: readonly number[]): number {
   const named = visits.filter(({ instance }) => instance !== "");
-  const changes = [...groupBy(named, ({ instance }) => instance).values()].flatMap((own) => [
+  const changes = [...Map.groupBy(named, ({ instance }) => instance).values()].flatMap((own) => [
     { at: starts[own[0]!.trace]!, by: 1 },
     { at: starts[own.at(-1)!.trace]!, by: -1 },
   ]);

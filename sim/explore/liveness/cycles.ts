@@ -5,7 +5,6 @@
  * memo of steps reveals. Otherwise a second traversal keeps the transitions that consist of such steps.
  */
 
-import { groupBy } from "../../structures/group-by.ts";
 import { BreadthFirst, type Poll } from "../breadth-first.ts";
 import { type Edge, scheduleTo } from "../path.ts";
 import type { Counterexample } from "../result.ts";
@@ -70,7 +69,7 @@ export function repeatableSteps({ moves, parts, bounds }: Space): Set<StepResult
     before = steps.length;
     const sent = new Set(steps.flatMap((step) => step.sent.map((id) => parts.flights.entries[id]!.head)));
     steps = steps.filter(({ input }) => parts.inputs.entries[input]!.kind !== "message" || sent.has(input));
-    const byHost = groupBy(steps, (step) => step.before);
+    const byHost = Map.groupBy(steps, (step) => step.before);
     const components = componentsOf(
       byHost.keys(),
       (host) => byHost.get(host)?.map(({ after }) => after) ?? [],
@@ -118,7 +117,7 @@ function fairComponents(graph: Graph, name: string): { first: number; members: n
       .edges.map(({ target }) => target)
       .filter(violates),
   );
-  return [...groupBy(nodes, (index) => components.get(index)!)].flatMap(([component, members]) => {
+  return [...Map.groupBy(nodes, (index) => components.get(index)!)].flatMap(([component, members]) => {
     const inner = members.flatMap((index) =>
       graph.get(index)!.edges.filter(({ target }) => components.get(target) === component),
     );

@@ -4,7 +4,6 @@
  * process may then wait for it forever.
  */
 
-import { groupBy } from "../../structures/group-by.ts";
 import { NONE } from "../steps/parts.ts";
 import type { Space } from "./space.ts";
 
@@ -12,7 +11,7 @@ import type { Space } from "./space.ts";
 export function findEarlyMessages({ parts, moves, transitions: { early } }: Space): boolean {
   if (parts.model.keepsIgnoredMessages === true) return false;
   const before = early.size;
-  for (const [host, own] of groupBy(moves.all, (move) => move.host)) {
+  for (const [host, own] of Map.groupBy(moves.all, (move) => move.host)) {
     const ignored = own.filter(({ input }) => !early.has(input) && moves.isIgnored(host, input) === true);
     if (ignored.length === 0) continue;
     const nextHosts = [...new Set(own.flatMap(({ results }) => results.map(({ after }) => after)))];

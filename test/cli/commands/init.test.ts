@@ -121,8 +121,8 @@ test.each([
 });
 
 test.each([
-  ["tested-workflow", [], "vitest@4 fast-check@4"],
-  ["tested-workflow", ["fast-check"], "vitest@4"],
+  ["tested-workflow", [], "vitest fast-check"],
+  ["tested-workflow", ["fast-check"], "vitest"],
   ["protocol", ["vitest"], undefined],
   ["figure", [], undefined],
 ])("%s in a project with %j asks to install %s", async (name, installed, missing) => {
@@ -141,5 +141,5 @@ test("a package on NODE_PATH does not count as installed, but one in a parent fo
   });
   const env = { NODE_PATH: join(root, "node_modules/.pnpm/node_modules") };
   const { out } = await bokisim(["init", "tested-workflow"], { cwd: join(root, "tests"), env });
-  expect(out).toContain("--save-dev fast-check@4\n");
+  expect(out).toContain("--save-dev fast-check\n");
 });

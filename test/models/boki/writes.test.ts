@@ -7,7 +7,6 @@ import { expect, test } from "vitest";
 import { append } from "../../../models/boki/client/log-api.ts";
 import { COSTS, storageCosts } from "../../../models/boki/deployment/costs.ts";
 import type { BokiMessage } from "../../../models/boki/protocol/messages.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { TracedInput } from "../../../sim/trace/records.ts";
 import type { Tracer } from "../../../sim/trace/tracer.ts";
 import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
@@ -54,7 +53,7 @@ test("the replicas of a record are sent sequentially", () => {
 
 test("a busy engine sends several records to a storage node in one write", () => {
   const copies = messagesOf(24).filter(({ name }) => name === "replicate");
-  const writes = groupBy(copies, ({ from, process, nanos }) => `${from} ${process} ${nanos.sent}`);
+  const writes = Map.groupBy(copies, ({ from, process, nanos }) => `${from} ${process} ${nanos.sent}`);
   expect(copies).toHaveLength(3 * 24);
   expect(writes.size).toBeLessThan(copies.length);
 });

@@ -1,15 +1,6 @@
 import { expect, test } from "vitest";
 import { sequentialRole } from "../../../models/system/coroutines.ts";
-import {
-  ask,
-  askAll,
-  recall,
-  remember,
-  replyTo,
-  sample,
-  sleep,
-  withRequest,
-} from "../../../models/system/requests.ts";
+import { ask, askAll, recall, remember, replyTo, sample, sleep } from "../../../models/system/requests.ts";
 import type { Address, Machine, Tagged } from "../../../sim/machine.ts";
 import { Simulation } from "../../../sim/simulation.ts";
 
@@ -54,13 +45,6 @@ test.each(["fast", "checked"] as const)("a sequential role runs round by round i
   simulation.run(1_000);
   const { memory } = simulation.stateOf(address) as { memory: unknown };
   expect(memory).toEqual(["answer 1", "answer 2", undefined, "answer 4", "answer 5", undefined]);
-});
-
-test("withRequest equals a spread, including the order of the fields", () => {
-  for (const message of [{ kind: "a" }, { bytes: 1, kind: "a" }, { request: 1, kind: "a", list: [1] }]) {
-    const copy = withRequest(Object.freeze(message), 7);
-    expect(Object.entries(copy)).toEqual(Object.entries({ ...message, request: 7 }));
-  }
 });
 
 test.each([-1, Number.NaN, "5", null])("a timeout of %s is rejected", (withinNanos) => {

@@ -1,7 +1,6 @@
 /** Errors and warnings about the resources of services, and about timeouts and retries. */
 
 import type { Application, FunctionSpec, Instruction } from "../../../../models/applications/application.ts";
-import { groupBy } from "../../../../sim/structures/group-by.ts";
 import { ownOf } from "../../../../sim/structures/own-property.ts";
 import type { FieldFinding, Path } from "../../../format/findings.ts";
 import { abridged, suggestion } from "../../../format/problems.ts";
@@ -82,7 +81,7 @@ function findingsAbout(
     const isOverride = ownOf(services, spec.name)?.[resource] !== undefined;
     return message === undefined ? [] : [{ name: spec.name, message, isOverride }];
   });
-  const inApplication = groupBy(
+  const inApplication = Map.groupBy(
     found.filter(({ isOverride }) => !isOverride),
     ({ message }) => message,
   );

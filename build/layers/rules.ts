@@ -1,30 +1,24 @@
-// @ts-check
 /** Applies the table of layers to one import. */
 
 import { isBuiltin } from "node:module";
 import { posix } from "node:path";
-import { LAYERS, SPECIFIC_SYSTEM } from "./table.js";
+import { LAYERS, type Layer, SPECIFIC_SYSTEM } from "./table.ts";
 
-/** @import { Layer } from "./table.js" */
+export const orderOf = (layer: Layer | undefined): string[] => layer?.order?.split(/\s+<\s+/) ?? [];
 
-/** @type {(layer: Layer | undefined) => string[]} */
-export const orderOf = (layer) => layer?.order?.split(/\s+<\s+/) ?? [];
-
-/** @type {(path: string, folder: string) => boolean} */
-const isWithin = (path, folder) => folder === "." || `${path}/`.startsWith(`${folder}/`);
+const isWithin = (path: string, folder: string): boolean =>
+  folder === "." || `${path}/`.startsWith(`${folder}/`);
 
 /**
  * Returns the name and the explanation of the first rule that an import breaks.
- * @param {string} file The importing file's path from the root.
- * @param {string} specifier A relative path, or the name of a package or of a module of Node.
- * @returns {string | undefined}
+ * @param file The importing file's path from the root.
+ * @param specifier A relative path, or the name of a package or of a module of Node.
  */
-export function brokenRule(file, specifier) {
+export function brokenRule(file: string, specifier: string): string | undefined {
   const target = specifier.startsWith(".") ? posix.join(posix.dirname(file), specifier) : undefined;
   for (const [folder, layer] of Object.entries(LAYERS)) {
     if (!isWithin(file, folder)) continue;
-    // An older Node does not know the newer `node:` modules.
-    if (layer.simulated && (specifier.startsWith("node:") || isBuiltin(specifier)))
+    if (layer.simulated && isBuiltin(specifier))
       return `[simulated] ${folder}/ also runs in a browser, so it may not import a module of Node.`;
     if (target === undefined) continue;
     const broken = isWithin(target, folder)
@@ -35,8 +29,7 @@ export function brokenRule(file, specifier) {
   return undefined;
 }
 
-/** @type {(folder: string, layer: Layer, file: string, target: string) => string | undefined} */
-function brokenOrder(folder, layer, file, target) {
+function brokenOrder(folder: string, layer: Layer, file: string, target: string): string | undefined {
   // The manifest is data, and belongs to no layer.
   if (target === "package.json") return undefined;
   const depth = folder === "." ? 0 : folder.split("/").length;
@@ -50,8 +43,7 @@ function brokenOrder(folder, layer, file, target) {
   return `[order] ${posix.join(folder, from)} is below ${posix.join(folder, to)}. Move the shared code down.`;
 }
 
-/** @type {(folder: string, layer: Layer, target: string) => string | undefined} */
-function brokenBoundary(folder, layer, target) {
+function brokenBoundary(folder: string, layer: Layer, target: string): string | undefined {
   if (layer.generic && SPECIFIC_SYSTEM.test(target))
     return `[generic] ${folder}/ may not import a specific system. Use the System interface.`;
   const forbidden = layer.never?.find((path) => isWithin(target, path));

@@ -1,13 +1,9 @@
-// @ts-check
-/**
- * Checks the imports of the checkout in the current folder against table.js. The checker is JavaScript, so that
- * `npm run lint` works on Node 20.
- */
+/** Checks the imports of the checkout in the current folder against table.ts. */
 
 import { readdirSync, readFileSync } from "node:fs";
-import { importsOf } from "./imports.js";
-import { brokenRule, orderOf } from "./rules.js";
-import { LAYERS } from "./table.js";
+import { importsOf } from "./imports.ts";
+import { brokenRule, orderOf } from "./rules.ts";
+import { LAYERS } from "./table.ts";
 
 const files = orderOf(LAYERS["."]).flatMap((folder) =>
   readdirSync(folder, { recursive: true, encoding: "utf8" })
@@ -22,7 +18,7 @@ const errors = files.flatMap((file) =>
   }),
 );
 if (errors.length > 0) {
-  console.error([...errors, "The rules are in build/layers/table.js."].join("\n"));
+  console.error([...errors, "The rules are in build/layers/table.ts."].join("\n"));
   process.exitCode = 1;
 } else {
   console.log(`Checked the imports of ${files.length} files.`);

@@ -1,18 +1,20 @@
-// @ts-check
 /** The import rules, which `npm run lint` enforces (docs/architecture.md). Paths start at the repository's root. */
 
-/**
- * The rules for every file in a folder, at any depth.
- * @typedef {object} Layer
- * @property {string} [order] Children of the folder, lowest first. None may import one to its right.
- * @property {true} [complete] `order` must name every child that imports another child or is imported by one.
- * @property {true} [generic] Imports no specific system.
- * @property {true} [simulated] Imports no module of Node.
- * @property {readonly string[]} [never] Further folders and files that it may not import.
- */
+/** The rules for every file in a folder, at any depth. */
+export interface Layer {
+  /** Children of the folder, lowest first. None may import one to its right. */
+  readonly order?: string;
+  /** `order` must name every child that imports another child or is imported by one. */
+  readonly complete?: true;
+  /** The folder imports no specific system. */
+  readonly generic?: true;
+  /** The folder imports no module of Node. */
+  readonly simulated?: true;
+  /** Further folders and files that it may not import. */
+  readonly never?: readonly string[];
+}
 
-/** @type {Readonly<Record<string, Layer>>} */
-export const LAYERS = {
+export const LAYERS: Readonly<Record<string, Layer>> = {
   ".": {
     order: "sim < histories < models < scenarios < experiments < reports < api < play < cli",
     complete: true,
@@ -39,4 +41,4 @@ export const LAYERS = {
 };
 
 /** Specific systems: models/ except for the interface and the registry, and the folders in scenarios/systems/. */
-export const SPECIFIC_SYSTEM = /^models\/(?!system\/|registry\.ts$)|^scenarios\/systems\/[^/]+\//;
+export const SPECIFIC_SYSTEM: RegExp = /^models\/(?!system\/|registry\.ts$)|^scenarios\/systems\/[^/]+\//;

@@ -1,23 +1,19 @@
-// @ts-check
 /** Finds the imports of a source file. */
 
-import { parseSync, Visitor } from "rolldown/utils";
+import { type ESTree, parseSync, Visitor } from "rolldown/utils";
 
-/** @import { ESTree } from "rolldown/utils" */
-/** @typedef {{ readonly specifier: string, readonly line: number }} Import */
+interface Import {
+  readonly specifier: string;
+  readonly line: number;
+}
 
 /**
  * Returns static, type and dynamic imports, re-exports and calls of `require`. Omits computed specifiers.
  * Syntax errors are left to Biome, which runs first.
- * @param {string} file
- * @param {string} text
- * @returns {Import[]}
  */
-export function importsOf(file, text) {
-  /** @type {Import[]} */
-  const imports = [];
-  /** @type {(node: ESTree.Node | null | undefined) => void} */
-  const add = (node) => {
+export function importsOf(file: string, text: string): Import[] {
+  const imports: Import[] = [];
+  const add = (node: ESTree.Node | null | undefined): void => {
     if (!node) return;
     const specifier = constantOf(node);
     if (typeof specifier === "string")
@@ -37,8 +33,7 @@ export function importsOf(file, text) {
   return imports;
 }
 
-/** @type {(node: ESTree.Node) => unknown} */
-function constantOf(node) {
+function constantOf(node: ESTree.Node): unknown {
   if (node.type === "TemplateLiteral" && node.expressions.length === 0) return node.quasis[0]?.value.cooked;
   return node.type === "Literal" ? node.value : undefined;
 }
