@@ -3,7 +3,7 @@
  * `bokisim fuzz`, while fast-check drives the shrinking, so that it works for any property.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Campaign, Case } from "../../models/system/fuzz/case.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import { drawCase } from "../../scenarios/cases/generate-case.ts";
@@ -27,6 +27,12 @@ interface ShrinkContext {
 }
 
 const UNSHRUNK: ShrinkContext = { pass: 0, attempts: 0, ancestors: [] };
+
+type Shrinks = ReturnType<fc.Arbitrary<Case>["shrink"]>;
+
+/** fast-check 4 needs its own `Stream`. Version 5 has no such class, and takes the iterator. */
+const asShrinks = (candidates: Generator<fc.Value<Case>>): Shrinks =>
+  "Stream" in fc ? new fc.Stream(candidates) : (candidates as unknown as Shrinks);
 
 const keyOf = (subject: Case): string => JSON.stringify({ ...subject, seed: 0 });
 
@@ -69,8 +75,8 @@ export class CaseArbitrary extends fc.Arbitrary<Case> {
     return false;
   }
 
-  shrink(subject: Case, context: unknown): fc.Stream<fc.Value<Case>> {
-    return new fc.Stream(this.candidates(subject, (context as ShrinkContext | undefined) ?? UNSHRUNK));
+  shrink(subject: Case, context: unknown): Shrinks {
+    return asShrinks(this.candidates(subject, (context as ShrinkContext | undefined) ?? UNSHRUNK));
   }
 
   private *candidates(subject: Case, context: ShrinkContext): Generator<fc.Value<Case>> {

@@ -4,7 +4,7 @@
  * overload, because `Parameters` and `ReturnType` use that one.
  */
 
-import type fc from "fast-check";
+import type * as fc from "fast-check";
 import { kindOf, rulesOf } from "../../models/system/fuzz/verdict.ts";
 import { warnOfUnknownOptions } from "../../models/system/user-code/option-names.ts";
 import { suggestion } from "../../models/system/user-code/suggestion.ts";
@@ -44,7 +44,7 @@ function isLegacy(subject: SystemCase | boki.Case, system?: TestedSystem): subje
  * Generates the cases of a system for fast-check: settings, a network, operations, and faults that the system
  * should tolerate. Without `system`, generates cases of Boki's log.
  *
- *     fc.assert(fc.property(cases({ system }), (subject) => simulate(subject).failures.length === 0));
+ *     await fc.assert(fc.property(cases({ system }), (subject) => simulate(subject).failures.length === 0));
  */
 export function cases<S extends TestedSystem>(options: SystemCaseOptions<S>): fc.Arbitrary<SystemCase<S>>;
 /** Generates cases of Boki's log: a cluster, a network, calls, reconfigurations and faults. */

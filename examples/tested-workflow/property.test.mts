@@ -1,5 +1,5 @@
 import { checkEveryFault } from "bokisim/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { order } from "./shop.mts";
 

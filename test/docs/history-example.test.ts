@@ -1,10 +1,10 @@
 import { cases, simulate } from "bokisim";
 import { runChecker } from "bokisim/histories";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
-test("under faults, clients get Boki's guarantee, and no two appends get the same seqnum", () => {
-  fc.assert(
+test("under faults, clients get Boki's guarantee, and no two appends get the same seqnum", async () => {
+  await fc.assert(
     fc.property(cases({ faults: { kinds: ["crash", "partition"] } }), (testCase) => {
       const { history } = simulate(testCase, { history: true });
       expect(runChecker(history, "logbook").anomalies).toEqual([]);

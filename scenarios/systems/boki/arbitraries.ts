@@ -4,7 +4,7 @@
  * times. `cases` shares their options, but uses the generator of `bokisim fuzz` (limited-cases.ts).
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   CASE_CLUSTER,
   type CaseCall,
