@@ -1,3 +1,5 @@
+import { temporalText } from "../sim/structures/temporal.ts";
+
 /**
  * Serialises a value as JSON with sorted object keys, so that two values are equal exactly if their texts
  * are.
@@ -15,5 +17,7 @@ export function canonical(value: unknown): string {
     .filter(([, member]) => member !== undefined)
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, member]) => `${JSON.stringify(name)}:${canonical(member)}`);
+  const time = members.length === 0 ? temporalText(value) : undefined;
+  if (time !== undefined) return `{"Temporal":${JSON.stringify(time)}}`;
   return `{${members.join(",")}}`;
 }

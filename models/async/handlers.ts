@@ -8,7 +8,13 @@ import type { Workflow } from "../libraries/workflows/api.ts";
 import { invocationIn, TransactionAborted } from "../libraries/workflows/invocation.ts";
 import { workflow } from "../libraries/workflows/workflow.ts";
 import { showValue } from "../system/operations/show-value.ts";
-import { detailsMember, isBug, isError, withDetails } from "../system/user-code/error-details.ts";
+import {
+  detailsMember,
+  innermostBug,
+  isBug,
+  isError,
+  withDetails,
+} from "../system/user-code/error-details.ts";
 import { isClass } from "../system/user-code/members.ts";
 import { isSteps } from "../system/user-code/missing-yield.ts";
 import { atSite, sourceLineOf } from "../system/user-code/source-line.ts";
@@ -92,7 +98,8 @@ function* runHandler(scope: Scope, code: () => Promise<unknown>): FunctionSteps<
   try {
     value = yield* awaiting(code);
   } catch (error) {
-    if (error instanceof RequestError || error instanceof TransactionAborted || isBug(error)) throw error;
+    if (error instanceof RequestError || error instanceof TransactionAborted || isBug(error))
+      throw innermostBug(error);
     const failure = isError(error)
       ? atSite(new RequestError(error.message), error)
       : new RequestError(showValue(error));

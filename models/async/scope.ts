@@ -9,6 +9,7 @@
 import type { RandomStream } from "../../sim/random/streams.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Outcome } from "../system/operations/trace.ts";
+import { innermostBug } from "../system/user-code/error-details.ts";
 import { atSite, captureSite, type Site } from "../system/user-code/source-line.ts";
 import { userCodeError } from "../system/user-code/user-code-error.ts";
 import { Timers } from "./timers.ts";
@@ -203,7 +204,7 @@ export class Scope {
 
   /** Ends the whole run with an error that the code cannot catch. */
   fail(error: unknown): void {
-    this.failure ??= { error };
+    this.failure ??= { error: innermostBug(error) };
   }
 
   /** Like `fail`, for a mistake in the user's code. `problem` continues a sentence about the code. */

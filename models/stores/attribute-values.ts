@@ -1,5 +1,7 @@
 /** DynamoDB's rules for comparing and adding values. Unlike JavaScript's operators, they never convert a type. */
 
+import { compareTemporal, isTemporal } from "../../sim/structures/temporal.ts";
+
 type Fields = Readonly<Record<string, unknown>>;
 
 /** DynamoDB has no dates, but function code may store them (docs/guides/functions.md). */
@@ -21,7 +23,7 @@ export function typeOfValue(value: unknown): ValueType {
   if (value === null) return "null";
   if (Array.isArray(value)) return "list";
   if (value instanceof Set) return "set";
-  if (value instanceof Date) return "date";
+  if (value instanceof Date || isTemporal(value)) return "date";
   return ArrayBuffer.isView(value) || value instanceof ArrayBuffer ? "binary value" : "map";
 }
 
@@ -46,6 +48,7 @@ export function compare(a: unknown, b: unknown): number | undefined {
   if (type === "string") return compareText(a as string, b as string);
   if (type === "binary value") return compareText(bytesOf(a), bytesOf(b));
   if (type !== "number" && type !== "date") return undefined;
+  if (type === "date" && (isTemporal(a) || isTemporal(b))) return compareTemporal(a, b);
   const [left, right] = [a as number, b as number];
   return left < right ? -1 : left <= right ? 0 : 1;
 }

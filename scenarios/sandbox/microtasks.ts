@@ -40,6 +40,6 @@ function expectDraining(): void {
   if (typeof runner() === "function") drainMicrotasks();
   if (!hasRun)
     throw new Error(
-      `bokisim cannot run async functions on this runtime (Node.js ${process.version}), because process._tickCallback does not run its microtasks. Use Node.js 20 to 26, or write the functions as generators.`,
+      `bokisim cannot run async functions on this runtime (Node.js ${process.version}), because process._tickCallback does not run its microtasks. Use Node.js 26, or write the functions as generators.`,
     );
 }

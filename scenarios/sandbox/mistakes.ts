@@ -4,7 +4,12 @@ import { createHook } from "node:async_hooks";
 import { runningScope, type Scope } from "../../models/async/scope.ts";
 import { showValue } from "../../models/system/operations/show-value.ts";
 import { lostListeners } from "../../models/system/user-code/error-details.ts";
-import { captureSite, framesOfUser, outsideFilesOf } from "../../models/system/user-code/source-line.ts";
+import {
+  captureSite,
+  framesOfUser,
+  outsideFilesOf,
+  type Site,
+} from "../../models/system/user-code/source-line.ts";
 import type { AnyFunction, Patches } from "./patches.ts";
 import { clearRealTimers, simulateRealTimer } from "./saved-timers.ts";
 
@@ -25,11 +30,16 @@ const reportIo = (scope: Scope, what: string): void =>
 
 function onRealTimer(scope: Scope, type: string, timer: object): void {
   // Vitest does not poll with immediates, and a stack trace would slow down a loop of them.
-  const caller = type === "Timeout" ? outsideFilesOf(captureSite(FRAMES))[0] : undefined;
-  if (/\/node_modules\/@?vitest\//.test(caller ?? ""))
+  const site: Site = type === "Timeout" ? captureSite(FRAMES) : {};
+  if (site.stack?.includes("node:internal/util/throttle"))
+    scope.misuse(
+      "waits in util.throttle, which reads a real clock that bokisim cannot replace; use a throttle that reads Date.now, such as p-throttle",
+      site,
+    );
+  else if (/\/node_modules\/@?vitest\//.test(outsideFilesOf(site)[0] ?? ""))
     scope.misuse(
       "polls with a real timer of Vitest, as expect.poll, vi.waitFor and vi.waitUntil do; use cluster.settle(), or a loop with cluster.sleep(...)",
-      captureSite(FRAMES),
+      site,
     );
   else if (!simulateRealTimer(scope, timer))
     scope.misuse(
@@ -46,8 +56,7 @@ const hook = createHook({
     else if (THREAD_POOL.test(type)) scope.latest = captureSite(FRAMES);
     else if (REAL_TIMER.test(type)) onRealTimer(scope, type, resource);
   },
-  // Saves time on the versions of Node.js that have this option.
-  ...({ trackPromises: false } as object),
+  trackPromises: false,
 });
 
 /** A test may have replaced `fetch` with a fake. */

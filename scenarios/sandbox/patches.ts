@@ -13,10 +13,13 @@ export class Patches {
   private readonly undo: (() => void)[] = [];
 
   set(owner: object, name: string, value: unknown): void {
+    this.define(owner, name, { value, writable: true });
+  }
+
+  define(owner: object, name: string, member: PropertyDescriptor): void {
     const before = Object.getOwnPropertyDescriptor(owner, name);
     Object.defineProperty(owner, name, {
-      value,
-      writable: true,
+      ...member,
       configurable: true,
       enumerable: before?.enumerable ?? false,
     });

@@ -49,6 +49,36 @@ export function simulateClocks(patches: Patches): void {
     const elapsed = nanosOf(scope) - seconds * SECOND - nanos;
     return [Math.floor(elapsed / SECOND), elapsed % SECOND];
   });
+  // Node.js can be built without either.
+  if (typeof Temporal === "object") simulateTemporal(patches);
+  if (typeof Intl === "object") simulateDateFormats(patches);
+}
+
+function simulateTemporal(patches: Patches): void {
+  const instantOf = (scope: Scope): Temporal.Instant =>
+    new Temporal.Instant(BigInt(EPOCH_MILLIS) * BigInt(MILLISECOND) + BigInt(nanosOf(scope)));
+  const zonedOf = (scope: Scope, [zone = Temporal.Now.timeZoneId()]: string[]): Temporal.ZonedDateTime =>
+    instantOf(scope).toZonedDateTimeISO(zone);
+  patches.simulate(Temporal.Now, "instant", instantOf);
+  patches.simulate(Temporal.Now, "zonedDateTimeISO", zonedOf);
+  for (const type of ["DateTime", "Date", "Time"] as const)
+    patches.simulate(Temporal.Now, `plain${type}ISO`, (scope, given) =>
+      zonedOf(scope, given)[`toPlain${type}`](),
+    );
+}
+
+/** Without an argument, these methods format the current time. */
+function simulateDateFormats(patches: Patches): void {
+  const { prototype } = Intl.DateTimeFormat;
+  patches.simulate(prototype, "formatToParts", (scope, [date = millisOf(scope)], real) => real(date));
+  const { get } = Object.getOwnPropertyDescriptor(prototype, "format")!;
+  patches.define(prototype, "format", {
+    get(): unknown {
+      const format = get!.call(this) as Intl.DateTimeFormat["format"];
+      // The global `Date` is simulated too.
+      return (date: Date | number = Date.now()): string => format(date);
+    },
+  });
 }
 
 function fill<View extends ArrayBufferView>({ random }: Scope, view: View): View {
@@ -63,13 +93,21 @@ const uuidOf = ({ random }: Scope): string =>
     (digit === "x" ? random.below(16) : 8 + random.below(4)).toString(16),
   );
 
-export const CRYPTO_NAMES: readonly string[] = ["randomUUID", "randomBytes", "randomInt"];
+/** Returns a version 7 UUID, which starts with the time. */
+function timedUuidOf(scope: Scope): string {
+  const time = millisOf(scope).toString(16).padStart(12, "0");
+  return `${time.slice(0, 8)}-${time.slice(8)}-7${uuidOf(scope).slice(15)}`;
+}
+
+export const CRYPTO_NAMES: readonly string[] = ["randomUUID", "randomUUIDv7", "randomBytes", "randomInt"];
 
 export function simulateRandomness(patches: Patches): void {
   patches.simulate(Math, "random", ({ random }) => random.uniform());
   patches.simulate(nodeCrypto.webcrypto, "randomUUID", uuidOf);
   patches.simulate(nodeCrypto.webcrypto, "getRandomValues", (scope, [view]) => fill(scope, view));
   patches.simulate(nodeCrypto, "randomUUID", uuidOf);
+  // Node.js 26.1 added it.
+  if ("randomUUIDv7" in nodeCrypto) patches.simulate(nodeCrypto, "randomUUIDv7", timedUuidOf);
   patches.simulate(nodeCrypto, "randomBytes", (scope, [size, callback]) => {
     const bytes = fill(scope, Buffer.alloc(size));
     return callback === undefined ? bytes : scope.post(() => callback(null, bytes));

@@ -101,7 +101,7 @@ export class ContextReads {
   call<Value>(operation: Caller, reader: Reader, inCaller: InContext, method: () => Value): Value {
     const step = this.steps.get(operation);
     if (step === undefined) return method();
-    // Before Node.js 24, `enterWith` changes the snapshot in which it runs, so this copies the caller's values.
+    // Under `--no-async-context-frame`, `enterWith` changes the snapshot in which it runs, so this makes a copy.
     const caller = inCaller(() => new AsyncResource("Caller"));
     const { hasCallersContext, lacksFakesContext } = operation;
     if (!hasCallersContext)

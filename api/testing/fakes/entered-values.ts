@@ -3,7 +3,7 @@
  * its caller's turn until its first `await`, so that caller gets the values which it enters. In a run, the method begins later.
  */
 
-import { AsyncLocalStorage } from "node:async_hooks";
+import { AsyncLocalStorage, type RunScope } from "node:async_hooks";
 import { runningActivation } from "../../../models/async/activation.ts";
 import { OwnStorage } from "../../../scenarios/sandbox/async-context.ts";
 import { isStorageOfUser } from "../../../scenarios/sandbox/sandbox.ts";
@@ -11,7 +11,7 @@ import type { Replacements } from "./replacements.ts";
 import { type AnyFunction, fileOf, runningFrames } from "./running-code.ts";
 import type { Method } from "./shapes.ts";
 
-/** The start of an operation, a call of `enterWith` or `disable`, or the start or the end of an `AsyncLocalStorage.run`. */
+/** The start of an operation, a call of `enterWith` or `disable`, or the start or the end of a `run` or a `withScope`. */
 export interface Step<Call> {
   readonly previous: Step<Call> | undefined;
   /** The `AsyncLocalStorage` objects that have another value after this step. An operation's list is empty until its method has run. */
@@ -73,11 +73,20 @@ export class EnteredValues<Call> {
         this.addStep([storage], previous);
       }
     };
+    const onScope = (withScope: Method, storage: object, given: unknown[]): unknown => {
+      const scope = Reflect.apply(withScope, storage, given) as RunScope;
+      if (this.isFollowed(storage)) this.followScope(storage, scope);
+      return scope;
+    };
     const { prototype } = AsyncLocalStorage;
-    for (const key of ["enterWith", "disable", "run", "exit"] as const) {
-      const apply = key === "run" || key === "exit" ? onRun : onEnter;
-      replacements.replace(prototype, key, "value", new Proxy(prototype[key] as Method, { apply }));
-    }
+    const traps = { enterWith: onEnter, disable: onEnter, run: onRun, exit: onRun, withScope: onScope };
+    for (const [key, apply] of Object.entries(traps))
+      replacements.replace(
+        prototype,
+        key,
+        "value",
+        new Proxy(Reflect.get(prototype, key) as Method, { apply }),
+      );
   }
 
   /** Call it in the function, at the point where plain Node.js would run an operation's method. */
@@ -119,6 +128,16 @@ export class EnteredValues<Call> {
   /** Whether a change of a storage needs a step. It does if the storage is the user's, and a function or its operation makes the change. */
   private isFollowed(storage: object): boolean {
     return isStorageOfUser(storage) && (runningActivation() ?? this.latest.getStore()) !== undefined;
+  }
+
+  private followScope(storage: object, scope: RunScope): void {
+    const { previous } = this.addStep([storage]);
+    // `Symbol.dispose` calls this method too, and only its first call has an effect.
+    scope.dispose = (): void => {
+      Reflect.deleteProperty(scope, "dispose");
+      scope.dispose();
+      if (this.isFollowed(storage)) this.addStep([storage], previous);
+    };
   }
 
   private addStep(storages: readonly object[], restores?: Step<Call>): Step<Call> {

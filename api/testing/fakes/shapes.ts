@@ -147,9 +147,10 @@ export const isEmitter = (value: unknown): boolean =>
 export const isConnection = (value: unknown): boolean =>
   has(value, "rollback") || (has(value, "query") && has(value, "release"));
 
-/** Whether a value is of a class of the platform, such as Date, URL or Response. Its methods do not reach the fake. */
+/** Whether a value is of a class of the platform, such as Date, URL or Temporal.Instant. Its methods do not reach the fake. */
 export const isBuiltIn = (value: unknown): boolean =>
-  tagOf(value) !== "Object" && (tagOf(value) in globalThis || /^Generator$| Iterator$/.test(tagOf(value)));
+  tagOf(value) !== "Object" &&
+  (tagOf(value) in globalThis || /^Generator$| Iterator$|^(Temporal|Intl)\./.test(tagOf(value)));
 
 /** Whether a prototype is that of a value's built-in class, or of a further class of the platform such as `Buffer`. */
 function isOfPlatform(prototype: object, tag: string): boolean {

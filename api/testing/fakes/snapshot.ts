@@ -2,12 +2,28 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts";
+import { isTemporal } from "../../../sim/structures/temporal.ts";
 import { dataOf, tagOf } from "./shapes.ts";
 
 export interface Snapshot {
   readonly fields: Map<PropertyKey, unknown>;
   /** Writes the fields that the function has changed to the fake's object, which the function then sees directly. */
   flush(): void;
+}
+
+/** Lists the parts that a copy shares with the value. */
+function sharedPartsOf(value: unknown): unknown[] {
+  const parts: unknown[] = [];
+  const add = (part: unknown): void => void parts.push(part);
+  detachedCopy(value, add, (part) => (isTemporal(part) ? add(part) : undefined));
+  return parts;
+}
+
+/** `isDeepStrictEqual` reads neither private fields nor `Temporal` values, so those parts must be the same objects. */
+function isUnchanged(value: unknown, before: unknown): boolean {
+  if (!isDeepStrictEqual(value, before)) return false;
+  const earlier = sharedPartsOf(before);
+  return sharedPartsOf(value).every((part, i) => part === earlier[i]);
 }
 
 export function snapshotOf(row: object): Snapshot {
@@ -19,7 +35,7 @@ export function snapshotOf(row: object): Snapshot {
     fields,
     flush() {
       for (const [key, value] of fields)
-        if (!isDeepStrictEqual(value, unchanged.get(key))) Reflect.set(row, key, value);
+        if (!isUnchanged(value, unchanged.get(key))) Reflect.set(row, key, value);
       fields.clear();
     },
   };

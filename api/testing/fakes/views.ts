@@ -81,6 +81,12 @@ const keyedView = (collection: Map<unknown, unknown> | Set<unknown>, show: Show,
       if (!isFunction(member) || key === "constructor") return member;
       if (/^(set|add|has|delete|clear)$/.test(String(key)))
         return (shown: unknown, value: unknown) => member.call(collection, keys.stored(shown), value);
+      if (/^getOrInsert(Computed)?$/.test(String(key)))
+        return (shown: unknown, value: unknown) => {
+          const stored = keys.stored(shown);
+          const given = key === "getOrInsert" || !isFunction(value) ? value : () => value(shown);
+          return show(member.call(collection, stored, given), stored);
+        };
       const mapped = new Map([...collection.entries()].map(([at, each]) => [keys.shown(at), show(each, at)]));
       return member.bind(tagOf(collection) === "Map" ? mapped : new Set(mapped.values()));
     },

@@ -8,6 +8,7 @@ import {
   flawOf,
   isProxy,
 } from "../../../sim/structures/plain-data.ts";
+import { isTemporal } from "../../../sim/structures/temporal.ts";
 import { readableValuesOf } from "../user-code/readable-fields.ts";
 
 /**
@@ -36,6 +37,8 @@ export const detachedCopy = <T>(
 /** Freezing a Map, a Set or a Date does not protect its contents. The depth limit ends cycles. */
 function isConstant(value: unknown, kind: DataKind = dataKindOf(value), depth = 0): boolean {
   if (kind === "primitive" || typeof value === "symbol") return true;
+  if (kind === "opaque" && !isProxy(value as object) && isTemporal(value))
+    return Object.keys(value as object).length === 0;
   if (typeof value !== "object" || !Object.isFrozen(value) || depth > 8) return false;
   if (kind !== "array" && Object.prototype.toString.call(value) !== "[object Object]") return false;
   const children =

@@ -1,5 +1,6 @@
 /** Shows a user's value on one line, as source code would write it. */
 
+import { temporalText } from "../../../sim/structures/temporal.ts";
 import { readableEntriesOf } from "../user-code/readable-fields.ts";
 import { oneLine, USER_CODE_ERROR } from "../user-code/user-code-error.ts";
 
@@ -46,7 +47,7 @@ function shown(value: unknown, place: Place): string {
   if ("seqnum" in value && "record" in value) return showEntry(value, part);
   const field = ([name, each]: [string, unknown]): string =>
     `${IDENTIFIER.test(name) ? name : JSON.stringify(name)}: ${part(each)}`;
-  return fields.length === 0 ? "{}" : `{ ${listed(fields, field)} }`;
+  return fields.length === 0 ? (temporalText(value) ?? "{}") : `{ ${listed(fields, field)} }`;
 }
 
 const listed = <Item>(items: readonly Item[], show: (item: Item) => string): string =>

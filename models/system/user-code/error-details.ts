@@ -33,7 +33,21 @@ export const isBug = (error: unknown): boolean =>
   ([TypeError, ReferenceError, RangeError, SyntaxError].some((kind) => isOfKind(error, kind)) &&
     !networkErrors.has(error as object)) ||
   (isError(error) && (error.name === "AssertionError" || error.constructor.name === "JestAssertionError")) ||
-  isMisuse(error);
+  isMisuse(error) ||
+  partsOf(error).some(isBug);
+
+/** If both a block and the disposal of its `using` variable throw, JavaScript wraps the two errors in a third. */
+function partsOf(error: unknown): unknown[] {
+  if (!isError(error) || error.name !== "SuppressedError") return [];
+  const { suppressed, error: ofDisposal } = error as SuppressedError;
+  return [suppressed, ofDisposal];
+}
+
+/** Returns the bug inside a `SuppressedError`, whose own message names neither of its errors, or else the error. */
+export function innermostBug(error: unknown): unknown {
+  const bug = partsOf(error).find(isBug);
+  return bug === undefined ? error : innermostBug(bug);
+}
 
 /** Returns undefined if the error has nothing but a message. */
 function detailsOf(thrown: unknown, depth = 0): ErrorDetails | undefined {

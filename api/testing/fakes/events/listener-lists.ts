@@ -9,13 +9,14 @@ import {
   isHolder,
   isObject,
   isReadOnly,
+  type Method,
   OPTIONS_DEPTH,
 } from "../shapes.ts";
 import type { ObjectRemedy } from "./object-remedies.ts";
 import { listRemedy, type Remedies } from "./remedies.ts";
 
 /** The methods of arrays, maps and sets that store an argument or look it up. */
-const WITH_LISTENER = /^(push|unshift|splice|includes|indexOf|lastIndexOf|add|set|has|delete)$/;
+const WITH_LISTENER = /^(push|unshift|splice|includes|indexOf|lastIndexOf|add|set|has|delete|getOrInsert)$/;
 
 /** Every run examines the lists that functions read, so it looks only at this many members of each. New listeners come last. */
 const SAMPLE = 10;
@@ -57,9 +58,12 @@ function relayingView(
       const member: unknown = Reflect.get(list, key);
       const isMethod = isCollection(list) && !Object.hasOwn(list, key) && key !== "constructor";
       if (!isMethod || !isFunction(member)) return isReadOnly(list, key) ? member : shown(member);
+      if (key === "getOrInsertComputed")
+        return (at: unknown, create: Method) =>
+          shown(member.call(list, withRelays(at), () => withRelays(create(at))));
       return (...given: unknown[]) => {
         const result = member.apply(list, WITH_LISTENER.test(String(key)) ? given.map(withRelays) : given);
-        return key === "get" || result === list ? shown(result) : result;
+        return key === "get" || key === "getOrInsert" || result === list ? shown(result) : result;
       };
     },
   });

@@ -52,7 +52,7 @@ function translateKeys(holder: Keyed, originals: Originals): () => void {
   const stored = (key: unknown): unknown =>
     [...originals.keys()].find((wrapper) => shown(wrapper) === key && has.call(holder, wrapper)) ?? key;
   const translations = new Map<PropertyKey, (method: Method, ...given: unknown[]) => unknown>();
-  for (const name of ["has", "get", "set", "add", "delete"])
+  for (const name of ["has", "get", "set", "add", "delete", "getOrInsert", "getOrInsertComputed"])
     translations.set(name, (method, key, value) => method(stored(key), value));
   for (const name of ["keys", "values", "entries", Symbol.iterator])
     translations.set(name, function* (method) {

@@ -11,8 +11,6 @@ beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
 afterEach(() => void vi.restoreAllMocks());
 
 const user = new AsyncLocalStorage();
-// Node.js 22 tracks promises only after a storage's first use, and would leak the first value of the reference run.
-user.enterWith(undefined);
 const read = () => user.getStore() ?? "nobody";
 const inNewContext = (code) => new AsyncResource("Process").runInAsyncScope(code);
 
@@ -92,6 +90,11 @@ const HELPERS = {
   outOfScope: (steps, name) => user.run(name, () => user.exit(steps)),
   transaction: (steps, name, client) => client.transaction(name, async () => await steps()),
   anonymousTransaction: (steps, _name, client) => client.transaction(undefined, async () => await steps()),
+  async using(steps, name) {
+    using _ = user.withScope(name);
+    await steps();
+  },
+  usingTransaction: (steps, name, client) => client.usingTransaction(name, async () => await steps()),
   bound: (steps) => AsyncResource.bind(steps)(),
 };
 
@@ -100,7 +103,7 @@ const { logIns } = fc.letrec((tie) => ({
   step: fc.oneof(
     { maxDepth: 2 },
     fc.constantFrom("logIn", "logIn", "logOut", "lateLogIn", "inScope", "enter", "leave", "read", "user"),
-    fc.constantFrom("logIn", "read", "logIn in a bound scope"),
+    fc.constantFrom("logIn", "read", "logIn in a bound scope", "withScope", "openScope"),
     fc.record({ helper: fc.constantFrom(...Object.keys(HELPERS)), steps: tie("logIns") }),
   ),
 }));
@@ -114,6 +117,15 @@ test("code gets a value that a declared client has entered, and otherwise a warn
         logOut: async () => user.enterWith(undefined),
         lateLogIn: async (name) => user.enterWith(await wait(1).then(() => name)),
         inScope: async (name) => user.run(name, () => {}),
+        async withScope(name) {
+          using _ = user.withScope(name);
+        },
+        openScope: async (name) => void user.withScope(name),
+        async usingTransaction(name, callback) {
+          using _ = user.withScope(name);
+          await wait(1);
+          return await callback();
+        },
         async transaction(name, callback) {
           user.enterWith(`${name} begins`);
           await wait(1);

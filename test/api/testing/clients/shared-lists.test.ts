@@ -17,6 +17,13 @@ const RUNS = { faults: [], runs: 3, strict: true };
 const newMessage = () => ({ text: () => "hello", async ack() {} });
 const callF = (cluster) => cluster.call("f").then(() => cluster.settle());
 
+const MAP = {
+  create: () => new Map(),
+  remove: (map, listener) => map.delete(listener),
+  has: (map, listener) => map.has(listener),
+  all: (map) => [...map.keys()],
+};
+
 const LISTS = {
   array: {
     create: () => [],
@@ -31,6 +38,14 @@ const LISTS = {
     remove: (set, listener) => set.delete(listener),
     has: (set, listener) => set.has(listener),
     all: (set) => [...set],
+  },
+  map: {
+    ...MAP,
+    add: (map, listener) => void map.getOrInsert(listener, true),
+  },
+  "computed map": {
+    ...MAP,
+    add: (map, listener) => void map.getOrInsertComputed(listener, () => true),
   },
 };
 
