@@ -103,7 +103,10 @@ export function Diagram({ index, layout, selected, select }: DiagramProps): Comp
     ),
     h(
       "div",
-      { class: "sheet", style: { height: rows.length * ROW_PIXELS, paddingTop: first * ROW_PIXELS } },
+      {
+        class: "sheet",
+        style: { height: `${rows.length * ROW_PIXELS}px`, paddingTop: `${first * ROW_PIXELS}px` },
+      },
       h(Lanes, { layout, lanePixels, first, last, selected, select }),
       rows
         .slice(first, last)
