@@ -149,26 +149,30 @@ describe("Temporal values", () => {
     });
   });
 
-  test("reach a fake unchanged in a call that also has a listener", async () => {
+  test("reach a fake unchanged in the field of a listener", async () => {
     const timer = external("timer", () => ({
-      async at({ time, handler }) {
-        setTimeout(() => handler.onTime(Temporal.Instant.compare(time, TYPES.Instant(1))), 5);
+      async at(handler) {
+        setTimeout(
+          () => handler.onTime(Temporal.Instant.prototype.equals.call(handler.time, TYPES.Instant(2))),
+          5,
+        );
       },
     }));
     class Handler {
+      time = TYPES.Instant(2);
       constructor(resolve) {
         this.resolve = resolve;
       }
-      onTime(order) {
-        this.resolve(order);
+      onTime(isEqual) {
+        this.resolve(isEqual);
       }
     }
     async function f() {
       const { promise, resolve } = Promise.withResolvers();
-      await timer.at({ time: TYPES.Instant(2), handler: new Handler(resolve) });
+      await timer.at(new Handler(resolve));
       return promise;
     }
-    expect(await resultOf(f)).toBe(1);
+    expect(await resultOf(f)).toBe(true);
   });
 
   class Money {
@@ -261,6 +265,26 @@ describe.each([
       if (db.shards.get("a").charges > 1) throw new Error("charged twice");
     }
     await expect(checkEveryFault({ f }, body)).rejects.toThrow(/^charged twice/);
+  });
+
+  test.each(["the function", "the fake"])("lets %s find a callback that is already a key", async (finder) => {
+    const bus = external("bus", () => ({
+      topics: new Map(),
+      async subscribe(listener) {
+        this.topics.set(listener, "first");
+      },
+      topicOf(listener) {
+        return upsert(this.topics, listener, "second");
+      },
+    }));
+    async function f() {
+      const listener = async () => {};
+      await bus.subscribe(listener);
+      const topic = finder === "the fake" ? bus.topicOf(listener) : upsert(bus.topics, listener, "second");
+      return [topic, bus.topics.size];
+    }
+    const body = async (cluster) => expect(await cluster.call("f")).toEqual(["first", 1]);
+    await checkEveryFault({ f }, body, { faults: [], runs: 3 });
   });
 
   test.each([

@@ -62,7 +62,7 @@ export const CONTAINERS = {
     "s.all[0] === h && (s.all[0] = 0)",
     "s.all[0] === h",
   ],
-  keys: [() => new Map(), "s.set(h, 1)", "s.delete(h)", "s.get(h) === 1"],
+  keys: [() => new Map(), "s.set(h, 1)", "s.delete(h)", "s.get(h) === 1 && s.getOrInsert(h, 2) === 1"],
   weak: [() => new WeakSet(), "s.add(h)", "s.delete(h)", "s.has(h)"],
   weakValue: [
     () => ({ fields: new WeakMap() }),
