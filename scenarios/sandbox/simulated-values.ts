@@ -49,8 +49,8 @@ export function simulateClocks(patches: Patches): void {
     const elapsed = nanosOf(scope) - seconds * SECOND - nanos;
     return [Math.floor(elapsed / SECOND), elapsed % SECOND];
   });
-  // Node.js can be built without either.
-  if (typeof Temporal === "object") simulateTemporal(patches);
+  // Node.js can be built without either, and a test may have replaced them with stubs.
+  if (typeof globalThis.Temporal?.Instant === "function") simulateTemporal(patches);
   if (typeof Intl === "object") simulateDateFormats(patches);
 }
 
@@ -69,12 +69,17 @@ function simulateTemporal(patches: Patches): void {
 
 /** Without an argument, these methods format the current time. */
 function simulateDateFormats(patches: Patches): void {
-  const { prototype } = Intl.DateTimeFormat;
+  // Fake timers install a class that reads their clock. Its prototype inherits from the real one.
+  const current: object = Intl.DateTimeFormat?.prototype ?? {};
+  const prototype: object = "clock" in Intl ? Object.getPrototypeOf(current) : current;
+  // A mock or a polyfill may have another structure.
+  const get = Object.getOwnPropertyDescriptor(prototype, "format")?.get;
+  if (get === undefined) return;
+  if (prototype !== current) patches.set(Intl, "DateTimeFormat", prototype.constructor);
   patches.simulate(prototype, "formatToParts", (scope, [date = millisOf(scope)], real) => real(date));
-  const { get } = Object.getOwnPropertyDescriptor(prototype, "format")!;
   patches.define(prototype, "format", {
     get(): unknown {
-      const format = get!.call(this) as Intl.DateTimeFormat["format"];
+      const format = get.call(this) as Intl.DateTimeFormat["format"];
       // The global `Date` is simulated too.
       return (date: Date | number = Date.now()): string => format(date);
     },

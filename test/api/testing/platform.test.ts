@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { debounce, throttle } from "node:util";
 import { checkEveryFault, external, runOnce, workflow } from "bokisim/testing";
 import fc from "fast-check";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { canonical } from "../../../histories/canonical.ts";
 import { compare, isEqual } from "../../../models/stores/attribute-values.ts";
 import { showValue } from "../../../models/system/operations/show-value.ts";
@@ -63,6 +63,30 @@ describe("clocks", () => {
     const [first, again, other] = await Promise.all([1, 1, 2].map((seed) => resultOf(draw, { seed })));
     expect(again).toBe(first);
     expect(other).not.toBe(first);
+  });
+
+  test("fake timers do not affect them", async () => {
+    const f = async () => [String(Temporal.Now.instant()), new Intl.DateTimeFormat("en").format()];
+    const expected = await resultOf(f);
+    vi.useFakeTimers({ now: 5 });
+    onTestFinished(() => void vi.useRealTimers());
+    expect(await resultOf(f)).toEqual(expected);
+    expect(await f()).toEqual(["1970-01-01T00:00:00.005Z", new Date(5).toLocaleDateString("en")]);
+  });
+
+  test.each([
+    ["Intl", {}],
+    ["Intl", { DateTimeFormat: () => ({}) }],
+    ["Intl", { DateTimeFormat: vi.fn() }],
+    ["Temporal", undefined],
+    ["Temporal", {}],
+    ["Temporal", { Now: { instant: () => 1 } }],
+  ])("a run works while a test has replaced %s (%#)", async (name, stub) => {
+    vi.stubGlobal(name, stub);
+    onTestFinished(() => void vi.unstubAllGlobals());
+    expect(await resultOf(async () => globalThis.Temporal?.Now?.instant?.() === 1)).toBe(
+      stub?.Now !== undefined,
+    );
   });
 
   test("the real clocks return after a run", async () => {
