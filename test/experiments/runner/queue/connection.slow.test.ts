@@ -34,7 +34,8 @@ test("the ioredis peer range excludes versions without a working socketTimeout, 
   const [major, minor, patch] = manifest.peerDependencies.ioredis.match(/\d+/g)!.map(Number);
   expect(major! * 10_000 + minor! * 100 + patch!).toBeGreaterThanOrEqual(5_04_02);
   const guide = readFileSync("docs/guides/distributed-runs.md", "utf8");
-  for (const range of Object.values(manifest.peerDependencies)) expect(guide).toContain(range);
+  const { "fast-check": _ofPropertyTests, ...ofQueues } = manifest.peerDependencies;
+  for (const range of Object.values(ofQueues)) expect(guide).toContain(range);
 });
 
 describe.skipIf(!HAS_SERVER)("with a real server", () => {
