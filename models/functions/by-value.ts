@@ -75,6 +75,8 @@ function treeOf(value: unknown, depth: number): unknown {
     case InitialItem.prototype:
       return withHiddenValue(withChildren({ ...value }, child), value, child);
     case null:
+      // `JSON.rawJSON` returns an immutable object that no copy can imitate. Some browsers lack it.
+      if (JSON.isRawJSON?.(value)) return value;
       return withChildren(Object.assign(Object.create(null), value), child);
     case Map.prototype:
       return new Map(Array.from(value as Map<unknown, unknown>, ([key, each]) => [child(key), child(each)]));

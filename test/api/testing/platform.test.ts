@@ -232,6 +232,14 @@ describe("Temporal values", () => {
   });
 });
 
+test("raw JSON stays raw between functions and in a fake", async () => {
+  const db = external("db", () => ({ echo: async (value) => value }));
+  const id = JSON.rawJSON("12345678901234567890");
+  const f = async ({ call }) => JSON.stringify(await db.echo(await call("echo", { id })));
+  const text = await runOnce({ f, echo: async (_, input) => input }, (cluster) => cluster.call("f"));
+  expect(text).toBe('{"id":12345678901234567890}');
+});
+
 describe("using", () => {
   const failing = (error) => ({
     async [Symbol.asyncDispose]() {
