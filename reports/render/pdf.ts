@@ -1,7 +1,7 @@
 /** Converts an SVG into a vector PDF, in which text stays text and the font is embedded. */
 
 import { buffer } from "node:stream/consumers";
-import drawSvg from "@pdfmake/svg-to-pdfkit";
+import { SVGtoPDF } from "@pdfmake/svg-to-pdfkit";
 import PdfDocument from "pdfkit";
 import { PRINT_FONT } from "./print-font.ts";
 
@@ -24,7 +24,7 @@ export async function pdfOf(svg: string, widthInches: number, heightInches: numb
   document.registerFont(FONT_NAME, PRINT_FONT);
   // Without its own size, the image is scaled to the page.
   const scalable = svg.replace(/ width="[\d.]+" height="[\d.]+"/, "").replace(/<style>.*?<\/style>/, "");
-  drawSvg(document, scalable, 0, 0, { width, height, assumePt: true, fontCallback: () => FONT_NAME });
+  SVGtoPDF(document, scalable, 0, 0, { width, height, assumePt: true, fontCallback: () => FONT_NAME });
   document.end();
   return buffer(document);
 }
