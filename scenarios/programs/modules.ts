@@ -45,7 +45,7 @@ export function prepareModules(): void {
   recordRequires();
 }
 
-/** Wraps `require`, which bypasses the hooks with Yarn's Plug'n'Play. */
+/** Wraps `require`, because under Yarn's Plug'n'Play it bypasses the module hooks. */
 function recordRequires(): void {
   const { prototype } = Module;
   const { require } = prototype;
@@ -76,7 +76,13 @@ function compiled(url: string, loaded: LoadFnOutput): LoadFnOutput {
   if (process.features.typescript && !needsCompiler(text)) return loaded;
   const compiler = fileURLToPath(new URL("./compile-types.ts", import.meta.url));
   const { compileTypes } = createRequire(compiler)(compiler) as typeof import("./compile-types.ts");
-  return { ...loaded, format: "module", source: compileTypes(text, url) };
+  try {
+    return { ...loaded, format: "module", source: compileTypes(text, url) };
+  } catch (error) {
+    // Node may know syntax that the compiler does not, and otherwise gives the better message.
+    if (process.features.typescript) return loaded;
+    throw error;
+  }
 }
 
 /** Resolves `bokisim` from this module: the program's directory may have no copy, or another version. */

@@ -6,8 +6,12 @@
 const ENUM = /\benum\s+[\p{ID_Continue}$]+\s*\{/u;
 const PARAMETER_PROPERTY =
   /(?:[(,]|\*\/|\/\/.*\n)\s*(?:(?:public|private|protected|override|readonly)\s+)+[\p{ID_Continue}$]+\s*[:?,)=]/u;
-/** `<Type>value` at the start of an expression. A parenthesis is left out, because it may start a generic function. */
-const TYPE_ASSERTION = /(?:[=(,[:?]|=>|\breturn)\s*<[\w$.[\]<>|, ]+>\s*[\w$[{]/;
+/** A `<` that follows an operator, a bracket or a keyword starts an expression, so it cannot compare two values. */
+const EXPRESSION_START =
+  /(?:^|[=([{,;:?*/%&|^~.]|[^+-][+-]|=>|\s[<>]\s|[\s(]!|\b(?:return|await|yield|throw|typeof|case|of|in))\s*<(?![<=])/;
+const GENERIC_FUNCTION = /[^<>]*>\s*\(\s*(?:\)|\.\.\.|[\w$]+\??:)/;
+/** Matches `<Type>value`, but not the usual forms of `<T>(parameter: T) => result`. */
+const TYPE_ASSERTION = new RegExp(`${EXPRESSION_START.source}(?!${GENERIC_FUNCTION.source})`);
 
 export const needsCompiler = (text: string): boolean =>
   ENUM.test(text) ||

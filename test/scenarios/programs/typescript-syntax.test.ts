@@ -11,6 +11,10 @@ const type = fc.constantFrom(
   "readonly number[]",
   "Map<string, readonly Item[]>",
   "A.B | null",
+  "{ a: number }",
+  "[string, 1]",
+  '"on" | "off"',
+  "(() => void)",
   "any",
 );
 const modifiers = fc.constantFrom("", "private ", "readonly ", "public readonly ", "protected ");
@@ -27,13 +31,42 @@ const statement = fc.oneof(
     }),
   fc
     .tuple(
-      fc.constantFrom("const a = #;", "f(1, #);", "const f = () => #;", "function f() { return #; }"),
+      fc.constantFrom(
+        "const a = #;",
+        "const a = 1 + #;",
+        "const a = b && #;",
+        "f({ a: # }, [...#]);",
+        "f(a < #, a > #);",
+        "f(!#);",
+        "async function g() { await #; }",
+        "for (const a of #) f(a);",
+        `f(\`\${#}\`);`,
+        "f();\n(#).a = 1;",
+        "f(1, #);",
+        "const f = () => #;",
+        "function f() { return #; }",
+      ),
       type,
     )
     .chain(([place, type]) =>
       fc
-        .constantFrom(`<${type}>value`, `<${type}>[]`, `value as ${type}`, "<T>(x: T) => x", `g<${type}>(1)`)
-        .map((expression) => place.replace("#", expression)),
+        .constantFrom(
+          `<${type}>value`,
+          `<${type}>[]`,
+          `<${type}>(a ? b : c)`,
+          `<${type}>"text"`,
+          `<${type}><unknown>g<T>()`,
+          "a < b",
+          "a << 2",
+          "i++ < n",
+          "a! < b",
+          "a <= b",
+          `value as ${type}`,
+          "(<T>(x: T) => x)",
+          "(<T,>() => 1)",
+          `g<${type}>(1)`,
+        )
+        .map((expression) => place.replaceAll("#", expression)),
     ),
   type.map((type) => `interface I { a: 1, readonly b: ${type} }`),
 );
@@ -56,6 +89,6 @@ test("a statement is compiled exactly if Node rejects it, and keeps its lines", 
       expect(isRejectedByNode(code)).toBe(false);
       expect(code.split("\n")).toHaveLength(text.split("\n").length);
     }),
-    { numRuns: 1000 },
+    { numRuns: 3000 },
   );
 });
