@@ -37,8 +37,8 @@ export function placed(
           return readFileSync(id.replace(/node\.js$/, "browser.js"), "utf8");
         if (/piscina\/dist\/worker\.js$/.test(place)) {
           if (!PISCINA_REQUIRES.test(code)) this.error("piscina has changed how it loads modules");
-          // piscina then falls back to import(). Node can abort if it exits while a thread is loading an ES
-          // module with require().
+          // piscina then falls back to import(), so no thread is blocked in require() of an ES module
+          // when the process exits.
           return code.replace(PISCINA_REQUIRES, "throw new Error();");
         }
         if (!/piscina\/dist\/index\.js$/.test(place)) return undefined;

@@ -6,7 +6,7 @@ import { compressionOf, decompress, unreadArchive } from "../format/files/compre
 import { reject, type Table, warn } from "./table.ts";
 
 const CHUNK_BYTES = 1 << 16;
-/** An unpacked file is held in memory, and Node reads at most 2 GB of a file at once. */
+/** The limits of a compressed file. It is unpacked in memory, and `readFileSync` reads at most 2 GB. */
 const UNPACKED_LIMIT = { bytes: 2 ** 32 - 1, text: "4 GB" };
 const PACKED_BYTES_MAX = 2 ** 31 - 1;
 /** Limits the text that is held while waiting for the end of a row. */

@@ -44,12 +44,17 @@ export function simulateClocks(patches: Patches): void {
   patches.set(globalThis, "Date", date);
   patches.set(Object.getPrototypeOf(new date(0)), "constructor", date);
   patches.simulate(performance, "now", (scope) => nanosOf(scope) / MILLISECOND);
+  const { timeOrigin } = performance;
+  patches.define(performance, "timeOrigin", {
+    get: () => (runningScope() === undefined ? timeOrigin : EPOCH_MILLIS),
+  });
+  patches.simulate(process, "uptime", (scope) => nanosOf(scope) / SECOND);
   patches.simulate(process.hrtime, "bigint", (scope) => BigInt(nanosOf(scope)));
   patches.simulate(process, "hrtime", (scope, [[seconds, nanos] = [0, 0]]) => {
     const elapsed = nanosOf(scope) - seconds * SECOND - nanos;
     return [Math.floor(elapsed / SECOND), elapsed % SECOND];
   });
-  // Node.js can be built without either, and a test may have replaced them with stubs.
+  // A build of Node.js may lack `Temporal` or `Intl`, and a test may have replaced them with stubs.
   if (typeof globalThis.Temporal?.Instant === "function") simulateTemporal(patches);
   if (typeof Intl === "object") simulateDateFormats(patches);
 }
@@ -67,12 +72,12 @@ function simulateTemporal(patches: Patches): void {
     );
 }
 
-/** Without an argument, these methods format the current time. */
+/** Without an argument, `format` and `formatToParts` of `Intl.DateTimeFormat` read the clock. */
 function simulateDateFormats(patches: Patches): void {
   // Fake timers install a class that reads their clock. Its prototype inherits from the real one.
   const current: object = Intl.DateTimeFormat?.prototype ?? {};
   const prototype: object = "clock" in Intl ? Object.getPrototypeOf(current) : current;
-  // A mock or a polyfill may have another structure.
+  // A mock or a polyfill of the class may lack this getter, and then stays as it is.
   const get = Object.getOwnPropertyDescriptor(prototype, "format")?.get;
   if (get === undefined) return;
   if (prototype !== current) patches.set(Intl, "DateTimeFormat", prototype.constructor);
@@ -80,7 +85,7 @@ function simulateDateFormats(patches: Patches): void {
   patches.define(prototype, "format", {
     get(): unknown {
       const format = get.call(this) as Intl.DateTimeFormat["format"];
-      // The global `Date` is simulated too.
+      // During a run, `Date.now` returns simulated time.
       return (date: Date | number = Date.now()): string => format(date);
     },
   });
@@ -111,7 +116,7 @@ export function simulateRandomness(patches: Patches): void {
   patches.simulate(nodeCrypto.webcrypto, "randomUUID", uuidOf);
   patches.simulate(nodeCrypto.webcrypto, "getRandomValues", (scope, [view]) => fill(scope, view));
   patches.simulate(nodeCrypto, "randomUUID", uuidOf);
-  // Node.js 26.1 added it.
+  // Node.js 26.0 has no `randomUUIDv7`.
   if ("randomUUIDv7" in nodeCrypto) patches.simulate(nodeCrypto, "randomUUIDv7", timedUuidOf);
   patches.simulate(nodeCrypto, "randomBytes", (scope, [size, callback]) => {
     const bytes = fill(scope, Buffer.alloc(size));

@@ -132,7 +132,7 @@ export class EnteredValues<Call> {
 
   private followScope(storage: object, scope: RunScope): void {
     const { previous } = this.addStep([storage]);
-    // `Symbol.dispose` calls this method too, and only its first call has an effect.
+    // A `using` block also ends the scope through `dispose`. Node.js ignores a second call, so the wrapper removes itself.
     scope.dispose = (): void => {
       Reflect.deleteProperty(scope, "dispose");
       scope.dispose();

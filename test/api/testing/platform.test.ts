@@ -34,6 +34,9 @@ describe("clocks", () => {
           await sleep(millis);
           return {
             now: Date.now(),
+            elapsed: [performance.now(), 1000 * process.uptime()].map(
+              (each) => performance.timeOrigin + each,
+            ),
             instant: Now.instant().epochMilliseconds,
             parts: ["zonedDateTimeISO", "plainDateTimeISO", "plainDateISO", "plainTimeISO"].map((name) =>
               Now[name](timeZone).toString({ smallestUnit: "millisecond" }),
@@ -45,6 +48,7 @@ describe("clocks", () => {
         const zoned = new Date(seen.now).toTemporalInstant().toZonedDateTimeISO(timeZone ?? Now.timeZoneId());
         expect(seen).toEqual({
           now: seen.now,
+          elapsed: Array(2).fill(expect.closeTo(seen.now + 0.5, -0.01)),
           instant: seen.now,
           parts: [zoned, zoned.toPlainDateTime(), zoned.toPlainDate(), zoned.toPlainTime()].map((each) =>
             each.toString({ smallestUnit: "millisecond" }),
@@ -91,6 +95,7 @@ describe("clocks", () => {
 
   test("the real clocks return after a run", async () => {
     const members = () => [
+      Object.getOwnPropertyDescriptors(performance),
       Object.getOwnPropertyDescriptors(Temporal.Now),
       Object.getOwnPropertyDescriptors(Intl.DateTimeFormat.prototype),
     ];
@@ -297,6 +302,23 @@ describe.each([
       if (db.shards.get("a").charges > 1) throw new Error("charged twice");
     }
     await expect(checkEveryFault({ f }, body)).rejects.toThrow(/^charged twice/);
+  });
+
+  test("lets a fake find its own session among the keys of a function's map", async () => {
+    const db = external("db", () => ({
+      session: { async end() {} },
+      async open() {
+        return this.session;
+      },
+      nameIn(names) {
+        return [upsert(names, this.session, "second"), names.size];
+      },
+    }));
+    async function f() {
+      const found = db.nameIn(new Map([[await db.open(), "first"]]));
+      expect(found).toEqual(["first", 1]);
+    }
+    await resultOf(f);
   });
 
   test.each(["the function", "the fake"])("lets %s find a callback that is already a key", async (finder) => {
