@@ -4,6 +4,8 @@ import { Scope } from "../../models/async/scope.ts";
 import { COMBINED_INVARIANTS } from "../../models/nightcore-boki/invariants.ts";
 import type { OperationMonitor } from "../../models/system/operations/monitor.ts";
 import type { Outcome, TracedCall } from "../../models/system/operations/trace.ts";
+import { isError } from "../../models/system/user-code/error-details.ts";
+import { sourceLineOf } from "../../models/system/user-code/source-line.ts";
 import { inSandbox } from "../../scenarios/sandbox/sandbox.ts";
 import { streamFor } from "../../sim/random/streams.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
@@ -63,6 +65,8 @@ export interface Run extends RunWithWrappers {
   readonly guesses: readonly string[];
   /** The warnings of `ContextReads`, which may also explain a failure. */
   readonly hiddenValues: readonly string[];
+  /** Describes the bugs that have failed only a call, because they were inside an `AggregateError`. */
+  readonly hiddenBugs: readonly string[];
   /** Whether the run has used program order. */
   readonly keepsOrder: boolean;
   /** See `CallOrder.reordering`. */
@@ -156,7 +160,7 @@ async function runWithRemedies(
   );
   return {
     ...result,
-    wrapperWarnings: [...(result.wrapperWarnings ?? []), ...lost, ...result.guesses],
+    wrapperWarnings: [...(result.wrapperWarnings ?? []), ...lost, ...result.guesses, ...result.hiddenBugs],
   };
 }
 
@@ -288,6 +292,7 @@ function attempt(
         ...warnings.values(),
       ]),
       hiddenValues: [...services.contextReads.warnings.values()],
+      hiddenBugs: [...new Set(scopes.flatMap(hiddenBugOf))],
       keepsOrder: services.order.isKept,
       reordering: services.order.reordering,
       overtaker: services.order.overtaker,
@@ -306,6 +311,15 @@ function attempt(
 type Ending = Pick<Run, "outcome" | "work" | "inconclusive" | "passedEarly">;
 
 const failedWith = (error: unknown): Ending => ({ outcome: { error }, work: 0, inconclusive: undefined });
+
+function hiddenBugOf({ who, hiddenBug }: Scope): string[] {
+  if (!isError(hiddenBug)) return [];
+  const line = sourceLineOf(hiddenBug);
+  const { name, message } = hiddenBug;
+  return [
+    `${who} failed with an AggregateError that may hide a bug, because it contains this error${line ? ` from ${line}` : ""}: ${name}: ${message}`,
+  ];
+}
 
 function omissionIn(executions: readonly TracedCall[], { nameOf }: TestDeployment): string | undefined {
   const workflows = executions.filter(({ steps }) => steps !== undefined);

@@ -119,6 +119,7 @@ export function* runFlow(
       return await scope.withLocal(IN_CODE, code);
     } catch (error) {
       if (isBug(error)) scope.fail(error);
+      else scope.noteUncaught(error);
       throw error;
     }
   }

@@ -100,6 +100,7 @@ function* runHandler(scope: Scope, code: () => Promise<unknown>): FunctionSteps<
   } catch (error) {
     if (error instanceof RequestError || error instanceof TransactionAborted || isBug(error))
       throw innermostBug(error);
+    scope.noteUncaught(error);
     const failure = isError(error)
       ? atSite(new RequestError(error.message), error)
       : new RequestError(showValue(error));

@@ -9,7 +9,7 @@
 import type { RandomStream } from "../../sim/random/streams.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Outcome } from "../system/operations/trace.ts";
-import { innermostBug } from "../system/user-code/error-details.ts";
+import { aggregatedBugIn, innermostBug } from "../system/user-code/error-details.ts";
 import { atSite, captureSite, type Site } from "../system/user-code/source-line.ts";
 import { userCodeError } from "../system/user-code/user-code-error.ts";
 import { Timers } from "./timers.ts";
@@ -110,6 +110,8 @@ export class Scope {
   hasResumedOther = false;
   /** Whether the code has returned without awaiting one of its operations. */
   hasLeftOperation = false;
+  /** Set by `noteUncaught`. */
+  hiddenBug: unknown;
   /** Rejects the promise of each open operation. */
   private readonly rejections = new Set<(error: Error) => void>();
   /** Set by `unwind`. */
@@ -205,6 +207,11 @@ export class Scope {
   /** Ends the whole run with an error that the code cannot catch. */
   fail(error: unknown): void {
     this.failure ??= { error: innermostBug(error) };
+  }
+
+  /** Call it with an error that fails only a call or a step, so that a test can warn about a bug inside it. */
+  noteUncaught(error: unknown): void {
+    this.hiddenBug ??= aggregatedBugIn(error);
   }
 
   /** Like `fail`, for a mistake in the user's code. `problem` continues a sentence about the code. */

@@ -4,7 +4,12 @@ import { survivingRequests } from "../../../models/applications/operation-faults
 import { RUN_IS_OVER, Scope, watchHandovers } from "../../../models/async/scope.ts";
 import type { PendingReply } from "../../../models/functions/test-requests.ts";
 import type { OperationMonitor } from "../../../models/system/operations/monitor.ts";
-import { isBug, isError, networkErrors } from "../../../models/system/user-code/error-details.ts";
+import {
+  aggregatedErrorsOf,
+  isBug,
+  isError,
+  networkErrors,
+} from "../../../models/system/user-code/error-details.ts";
 import { isOfLibrary, outsideFilesOf } from "../../../models/system/user-code/source-line.ts";
 import { type InContext, OwnStorage } from "../../../scenarios/sandbox/async-context.ts";
 import { useHeir } from "../../../scenarios/sandbox/simulated-timers.ts";
@@ -308,6 +313,9 @@ export class Services {
     if (isDeliberate && NETWORK.test(error.message)) networkErrors.add(error);
     else if (!isDeliberate && isBug(error) && !(isLate && isRefusalOfLibrary(error))) this.scope.fail(error);
     if (!isError(error)) return;
+    // A client that has tried several hosts reports all their errors together.
+    for (const each of aggregatedErrorsOf(error))
+      if (isError(each) && !MISTAKE.test(each.message) && NETWORK.test(each.message)) networkErrors.add(each);
     this.watcher.watchError(error, (called, isAsynchronous) => {
       if (isAsynchronous)
         this.caution(`A call of ${called}(...)`, `it goes through an error of ${method}(...)`);

@@ -49,6 +49,23 @@ export function innermostBug(error: unknown): unknown {
   return bug === undefined ? error : innermostBug(bug);
 }
 
+export function aggregatedErrorsOf(error: Error): unknown[] {
+  const errors: unknown = error.name === "AggregateError" && (error as AggregateError).errors;
+  return Array.isArray(errors) ? errors : [];
+}
+
+/**
+ * Returns a bug among the errors of an `AggregateError`. Such a bug does not end the run, because correct code may let one branch of
+ * `Promise.any` fail in any way.
+ */
+export function aggregatedBugIn(error: unknown, depth = 0): unknown {
+  if (!isError(error) || depth > CAUSES_MAX) return undefined;
+  const parts = [...aggregatedErrorsOf(error), ...partsOf(error)];
+  return parts
+    .map((each) => (isBug(each) ? innermostBug(each) : aggregatedBugIn(each, depth + 1)))
+    .find(Boolean);
+}
+
 /** Returns undefined if the error has nothing but a message. */
 function detailsOf(thrown: unknown, depth = 0): ErrorDetails | undefined {
   if (typeof thrown !== "object" || thrown === null || depth > CAUSES_MAX) return undefined;

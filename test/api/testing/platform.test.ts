@@ -279,6 +279,55 @@ describe("using", () => {
 });
 
 describe.each([
+  ["a function", (code) => code],
+  ["a step", (code) => workflow((flow) => flow.step(code))],
+])("Promise.any in %s", (_, define) => {
+  const failures = fc.letrec((tie) => ({
+    list: fc.array(fc.oneof({ maxDepth: 3 }, fc.constantFrom("bug", "down", "down"), tie("list")), {
+      maxLength: 3,
+    }),
+  })).list;
+  async function failing(plan) {
+    if (Array.isArray(plan)) return Promise.any(plan.map(failing));
+    if (plan === "down") throw new Error("down");
+    return plan.missing.field;
+  }
+
+  test("fails only the call, with a warning if a branch had a bug", () =>
+    fc.assert(
+      fc.asyncProperty(failures, async (plan) => {
+        const f = define(() => failing(plan));
+        expect(
+          await runOnce({ f }, (cluster) => cluster.call("f").catch(() => "failed"), { strict: true }),
+        ).toBe("failed");
+        const warnings = console.warn.mock.calls.flat();
+        console.warn.mockClear();
+        const expected = expect.stringMatching(/^f .*platform\.test\.ts:\d+: TypeError: Cannot read/);
+        expect(warnings).toEqual(plan.flat(Infinity).includes("bug") ? [expected] : []);
+      }),
+      { numRuns: 25 },
+    ));
+
+  test("gets no warning for a fake's network errors", async () => {
+    const failed = () => new TypeError("fetch failed");
+    const http = external("http", () => ({
+      one: async () => Promise.reject(failed()),
+      any: async () => Promise.reject(new AggregateError([failed()])),
+    }));
+    const f = define(() => Promise.any([http.one(), http.any()]));
+    await expect(resultOf(f)).rejects.toThrow("All promises were rejected");
+  });
+
+  test("gets one warning in a search, also if the bug needs a fault", async () => {
+    const db = external("db", () => ({ async get() {} }));
+    const f = define(() => Promise.any([db.get().catch(() => failing("bug"))]));
+    await checkEveryFault({ f }, (cluster) => cluster.call("f").catch(() => {}), { faults: ["timeout"] });
+    expect(console.warn.mock.calls).toEqual([[expect.stringContaining("AggregateError")]]);
+    console.warn.mockClear();
+  });
+});
+
+describe.each([
   ["getOrInsert", (map, key, value) => map.getOrInsert(key, value)],
   ["getOrInsertComputed", (map, key, value) => map.getOrInsertComputed(key, () => value)],
 ])("%s on a fake's map", (_, upsert) => {
