@@ -146,10 +146,11 @@ export function issueMonitored<Context>(
     ifExternal(request)?.drop();
     return hold(place, task, downNanos, { next: "deliver", result: TIMED_OUT });
   }
-  const { isIndirect, isOrdered } = request as Partial<ExternalTarget>;
+  const { isIndirect, isOptional, isOrdered } = request as Partial<ExternalTarget>;
   const fault = monitorOf(place).faultAt({
     service,
     isIndirect,
+    isOptional,
     isOrdered,
     method: call.method,
     call: call.call,

@@ -31,6 +31,7 @@ export interface Part
     | "sharesAsyncContext"
     | "owner"
     | "isIndirect"
+    | "isOptional"
     | "isOrdered"
     | "connection"
     | "origin"
@@ -41,7 +42,7 @@ export interface Part
   /** Whether the name is shortened, so that it may also be that of a part with other methods. */
   readonly sharesName?: boolean;
   /** Called before the fake uses this part. */
-  readonly flush?: Snapshot["flush"];
+  readonly flush?: Snapshot["flush"] | undefined;
   /** Called when code reads or sets a member of this part. */
   readonly noteUse?: (() => void) | undefined;
   /** Whether a run has used the fake. Until then, a module can only be setting up its clients. */
@@ -129,10 +130,11 @@ export function watched(
 /** The body gets the fake's own objects, and may pass them to a function. */
 export function watchedForBody({ name }: Part, value: unknown): unknown {
   const services = currentServices();
+  const reason = "the body obtained that object; obtain it in the function";
+  services?.escapes?.members.noteShownToBody(value, reason);
   services?.watcher.watch(
     value,
-    (method) =>
-      services.warn(`${name}.${method}(...)`, "the body obtained that object; obtain it in the function"),
+    (method) => services.warn(`${name}.${method}(...)`, reason),
     (method) => wasGiven(method) || services.returned.shownToBody(method, name) === method,
   );
   return latestCallbacks()?.forBody(value) ?? value;

@@ -18,11 +18,13 @@ import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { TestDeployment } from "../deployment.ts";
 import type { Schedule } from "../schedule.ts";
+import type { SearchOptions } from "../types.ts";
 import { BorrowedMethods } from "./borrowed-methods.ts";
 import { CallOrder } from "./call-order.ts";
 import { Connections } from "./connections.ts";
 import { ContextReads } from "./context-reads.ts";
 import { EarlyTurns } from "./early-turns.ts";
+import { AddedMethods } from "./escapes/added-methods.ts";
 import { Escapes } from "./escapes/routes.ts";
 import { CopiedEmitters } from "./events/copied-emitters.ts";
 import { ListenerLists } from "./events/listener-lists.ts";
@@ -141,6 +143,8 @@ export class Services {
   readonly borrowed: BorrowedMethods;
   /** It is set only if the run watches for escaped objects. */
   readonly escapes: Escapes | undefined;
+  /** It is set only if the methods that fakes add to built-in objects are operations. */
+  readonly addedMethods: AddedMethods | undefined;
   /** In a fake's code, the operation that has called it. */
   readonly runningCall: OwnStorage<object> = new OwnStorage();
   /** In a callback, the fake's context, in which a fake may keep the current transaction. */
@@ -165,6 +169,8 @@ export class Services {
   needsV3 = false;
   /** The same for `isBeforeV4`. */
   needsV4 = false;
+  /** The same for `isBeforeV5`. */
+  needsV5 = false;
   /** Whether a request has overtaken another on its connection. */
   hasReordered = false;
   readonly isBeforeV3: boolean;
@@ -186,8 +192,8 @@ export class Services {
   constructor(
     simulation: Simulation,
     monitor: OperationMonitor,
-    learnt: Services["learnt"],
-    { isBeforeV3 = false, isBeforeV4 = false, watchesEscapes }: Schedule,
+    { learnt, options }: TestDeployment,
+    { isBeforeV3 = false, isBeforeV4 = false, isBeforeV5, watchesEscapes }: Schedule,
   ) {
     const trace = monitor.trace!;
     this.learnt = learnt;
@@ -215,6 +221,9 @@ export class Services {
         ),
     );
     this.escapes = watchesEscapes ? new Escapes(this) : undefined;
+    // An added method may be a local helper, which a correct test without `faults: "all"` expects never to fail.
+    const hasAllFaults = (options as SearchOptions).faults === "all";
+    this.addedMethods = hasAllFaults && !isBeforeV5 ? new AddedMethods(this) : undefined;
     this.connections = new Connections(this, simulation);
     this.fills = new Fills(learnt);
     this.handedBack = new HandedBack(learnt);

@@ -177,7 +177,7 @@ export function addedMethodsOf(value: object): Member[] {
 }
 
 /** The platform's symbols name protocols such as iteration, and never a listener. */
-const isSymbolOfUser = (key: symbol): boolean => !/^(Symbol|nodejs)\./.test(key.description ?? "");
+export const isSymbolOfUser = (key: symbol): boolean => !/^(Symbol|nodejs)\./.test(key.description ?? "");
 
 /**
  * Whether a value is a class, an instance, a built-in object with further methods, or an object with a getter or a symbol's function. A
@@ -196,12 +196,12 @@ export function mayHideListeners(value: object): boolean {
   return addedMethodsOf(value).length > 0;
 }
 
-interface Member extends PropertyDescriptor {
+export interface Member extends PropertyDescriptor {
   readonly holder: object;
   readonly key: string | symbol;
 }
 
-const memberOf = (holder: object, key: Member["key"]): Member => ({
+export const memberOf = (holder: object, key: Member["key"]): Member => ({
   ...Reflect.getOwnPropertyDescriptor(holder, key),
   holder,
   key,

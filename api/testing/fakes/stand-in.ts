@@ -243,7 +243,7 @@ function exposed(part: Part, isElement = false): unknown {
   );
   if (handles.length > 0 && !isCollection(value)) return standIn({ ...part, isIndirect: true });
   if (services === undefined) return handles.length === 0 ? value : viewFor(part, value as Collection);
-  services.escapes?.noteShown(value, part.name);
+  noteShown(part, value, services);
   services.escapes?.noteShared(value, part.name, part.owner(), part.create);
   const shown =
     handles.length === 0
@@ -306,10 +306,12 @@ function received(part: Part, value: unknown, services: Services): unknown {
         else services.emitters.watch(copy, part.name);
         services.emitters.linkSlots(copy, each, part.name);
       });
-    if (!stays || !services.usesV3()) return isAllPrivate(each) ? each : undefined;
+    if (!stays || !services.usesV3())
+      return isAllPrivate(each) ? each : services.escapes?.members.forCopy(each, part.name);
     const handle = partFor(each, true);
     if (handle.isOrdered || isFunction(each)) return standIn(handle);
     const { fields, flush } = snapshotOf(each);
+    noteShown(part, [...fields.values()], services);
     const noteUse = services.clients.has(each) ? () => services.watcher.noteClient() : undefined;
     return standIn({ ...handle, flush, noteUse }, false, fields);
   }
@@ -317,8 +319,20 @@ function received(part: Part, value: unknown, services: Services): unknown {
   keepPrivateState(made);
   const result = watched(part, copied, services);
   for (const step of afterCopying) step();
-  services.escapes?.noteShown(result, part.name);
+  noteShown(part, result, services);
   return result;
+}
+
+/** The wrappers of `AddedMethods` come last, so that `Escapes` sees only the calls that have not become operations. */
+function noteShown(part: Part, value: unknown, { escapes, addedMethods }: Services): void {
+  escapes?.noteShown(value, part.name);
+  addedMethods?.noteShown(value, {
+    name: part.name,
+    call(name, method, self, given) {
+      const member = { name, current: () => method, owner: () => self, isIndirect: true, isOptional: true };
+      return callMethod({ ...part, ...member, holders: [], flush: undefined, origin: undefined }, given);
+    },
+  });
 }
 
 const argumentOf = (part: Part): Part => ({ ...resultOf(part), isIndirect: true, isOrdered: true });
@@ -341,6 +355,7 @@ function giverTo(part: Part): Giver | undefined {
 function withListeners(part: Part, given: unknown, remedy?: ObjectRemedy): unknown {
   const giver = giverTo(part);
   if (giver === undefined) return given;
+  giver.services.addedMethods?.noteGiven(given);
   return remedy === undefined ? withRelays(given, giver) : withRemedy(given, giver, remedy);
 }
 

@@ -54,6 +54,10 @@ export interface WatchedCall {
 /** Every error has these, and none of them is asynchronous. */
 const UNWATCHED: readonly PropertyKey[] = ["toString", "stack"];
 
+/** Code may compare a function that was declared elsewhere, and whose name therefore differs from its field's. */
+export const isDeclaredElsewhere = (method: Method, key: PropertyKey): boolean =>
+  !["", "bound", "get", key].includes(String(method.name).split(" ")[0]!);
+
 export class Watcher {
   private readonly listeners = new WeakMap<object, Listener>();
   private readonly wrappers = new Set<Method>();
@@ -97,9 +101,7 @@ export class Watcher {
 
   /** An error is not copied, so its methods and fields are the fake's own. */
   watchError(error: object, listener: Listener): void {
-    // Code may compare a function that was declared elsewhere, and whose name therefore differs from its field's.
-    const isKept: Keeps = (method, key) =>
-      this.isCallback(method) || !["", "bound", "get", key].includes(String(method.name).split(" ")[0]!);
+    const isKept: Keeps = (method, key) => this.isCallback(method) || isDeclaredElsewhere(method, key);
     this.watchMethods(error, listener, isKept);
     this.watch(readableValuesOf(error), listener, isKept);
   }

@@ -14,6 +14,7 @@ import { isOfUser, isOutside } from "../../../../models/system/user-code/source-
 import { OwnStorage } from "../../../../scenarios/sandbox/async-context.ts";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
 import type { Callbacks } from "../identity/callbacks.ts";
+import { isReplacedBy } from "../replacements.ts";
 import { fileOf, runningFrames } from "../running-code.ts";
 import {
   isAsync,
@@ -30,6 +31,7 @@ import {
 } from "../shapes.ts";
 import type { Watcher } from "../watcher.ts";
 import { AwaitedValues } from "./awaited-values.ts";
+import { extensionsOf, reachesStandIn } from "./contents.ts";
 import { SharedHolders, type User } from "./shared-holders.ts";
 
 /** The levels of fields that are watched at once. The result of a method or a getter is watched when a function obtains it. */
@@ -83,6 +85,9 @@ export const isOfNode = (holder: object): boolean =>
   Object.hasOwn(holder, "isPrototypeOf") ||
   Object.hasOwn(holder, "setMaxListeners") ||
   Reflect.get(globalThis, String(holder.constructor?.name))?.prototype === holder;
+
+const isClassOfNode = (holder: object): boolean =>
+  isFunction(holder) && isObject(holder.prototype) && isOfNode(holder.prototype);
 
 const originals = new WeakMap<object, object>();
 
@@ -168,6 +173,7 @@ export class EscapedObjects {
     if (depth >= DEPTH - 1 && isAsync(value))
       this.warn(`Any call of ${(value as Method).name || "an async function"}(...)`, reason);
     this.watchListeners(value, "emitter", reason);
+    this.watchExtensions(value, reason, depth);
     if (isCollection(value))
       for (const each of Array.isArray(value) ? value : [...value.entries()].flat())
         this.watch(each, reason, depth - 1);
@@ -177,6 +183,29 @@ export class EscapedObjects {
       for (const key of ["data", "detail"]) this.watch(Reflect.get(value, key), reason, depth);
     else if (isContainer(value)) this.watchContainer(value, reason);
     else if (isFunction(value) || !isBuiltIn(value)) this.watchMembers(value, reason, depth);
+  }
+
+  /** Watches the methods and fields that a fake has added to a built-in object. */
+  watchExtensions(value: object, reason: string, depth: number = DEPTH): void {
+    for (const { holder, key, value: member, get } of this.isKept(value) ? [] : extensionsOf(value)) {
+      const method: unknown = member ?? get;
+      if (!isFunction(method)) {
+        if (!String(key).startsWith("_")) this.watch(member, reason, depth - 1);
+      } else if (!this.isKept(method) && (holder === value || !isOfNode(holder))) {
+        this.steps++;
+        this.reasons.set(value, reason);
+        if (isReplacedBy(method, (each) => originals.has(each))) continue;
+        if (!this.wrap(holder, key, get ? "get" : "value", method) && !get)
+          this.host.watcher.replacements.shadow(value, key, () => this.wrapperOf(value, key, method));
+      }
+    }
+  }
+
+  /** Watches the static methods of a fake's class, and the methods of all its instances. */
+  watchClass(type: Method, reason: string): void {
+    if (this.ofFunctions.has(type) || this.ofFunctions.has(type.prototype)) return;
+    this.steps++;
+    for (const holder of [type, type.prototype]) this.watchMembers(holder, reason, 1);
   }
 
   /** Lets the run see the listeners that functions give to an emitter of Node.js, whose class must not change. */
@@ -251,7 +280,7 @@ export class EscapedObjects {
   private watchMembers(object: object, reason: string, depth: number): void {
     this.reasons.set(object, reason);
     for (let holder: object | null = object; holder !== null; holder = Object.getPrototypeOf(holder)) {
-      if (this.holders.has(holder) || isProxy(holder) || isOfNode(holder)) return;
+      if (this.holders.has(holder) || isProxy(holder) || isOfNode(holder) || isClassOfNode(holder)) return;
       this.holders.add(holder);
       for (const key of Reflect.ownKeys(holder)) {
         // A name with an underscore is private by convention. Such fields hold listeners, which the fake compares.
@@ -268,21 +297,28 @@ export class EscapedObjects {
   }
 
   private wrap(holder: object, key: string | symbol, field: "value" | "get", method: Method): boolean {
+    return this.host.watcher.replacements.replace(holder, key, field, this.wrapperOf(holder, key, method));
+  }
+
+  private wrapperOf(holder: object, key: string | symbol, method: Method): Method {
     const proxy = new Proxy(method, {
       apply: (_, self, given) =>
         this.call(String(key), method, self, given, this.reasons.get(self) ?? this.reasons.get(holder)),
     });
     const wrapper = isDisposer(key) ? plainly(proxy) : proxy;
     originals.set(wrapper, method);
-    return this.host.watcher.replacements.replace(holder, key, field, wrapper);
+    return wrapper;
   }
 
   private call(name: string, method: Method, self: unknown, given: unknown[], reason?: string): unknown {
     if (reason === undefined || !this.isInFunction) return Reflect.apply(method, self, given);
     this.steps++;
+    const latestOperation = runningScope()?.latest;
     const { result, startsOwnWork } = this.host.watcher.call(() =>
       this.makeCall(name, method, self, given.map(unwrapped), reason),
     );
+    // The method has only passed the call on to a stand-in, as a page of results does that holds its client.
+    if (runningScope()?.latest !== latestOperation && reachesStandIn(self)) return result;
     // Creating a `Response` starts the stream of its body, which is not a request to the fake.
     const isAsynchronous = (startsOwnWork && tagOf(result) !== "Response") || isThenable(result);
     if (isAsynchronous) this.warn(`A call of ${name}(...)`, reason);

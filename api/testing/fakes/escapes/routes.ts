@@ -13,12 +13,12 @@ import {
   childrenOf,
   fieldsOf,
   isAsync,
-  isBuiltIn,
   isClass,
   isCollection,
   isFunction,
   isHolder,
   isObject,
+  isSymbolOfUser,
   type Method,
   mayHideListeners,
   recordedBy,
@@ -32,33 +32,16 @@ import {
   type Position,
   usesOf,
 } from "./callback-source.ts";
+import { objectsIn } from "./contents.ts";
 import { EscapedObjects, isContainer, type Host as ObjectsHost, unwrapped } from "./escaped-objects.ts";
 import { GivenObjects, type Invocation } from "./given-objects.ts";
 import { HOLDERS_MAX } from "./shared-holders.ts";
 import { type Host as CallbacksHost, StoredCallbacks } from "./stored-callbacks.ts";
+import { type Host as MembersHost, UnwatchedMembers } from "./unwatched-members.ts";
 
-/** The levels of a result or of arguments that are searched. */
-const DEPTH = 5;
-
-type Host = ObjectsHost & CallbacksHost;
+type Host = ObjectsHost & CallbacksHost & MembersHost;
 
 type Call = (inputs: unknown[]) => unknown;
-
-/** Lists a value and the objects in it, except for functions and proxies. The outer ones come first. */
-function objectsIn(
-  value: unknown,
-  isOpen: (each: object) => boolean = (each) => isCollection(each) || !isBuiltIn(each),
-): Set<object> {
-  const found = new Set<object>();
-  let level = [value];
-  for (let depth = 0; depth < DEPTH; depth++)
-    level = level.flatMap((each) => {
-      if (!isObject(each) || isFunction(each) || isProxy(each) || found.has(each)) return [];
-      found.add(each);
-      return isOpen(each) ? childrenOf(each) : [];
-    });
-  return found;
-}
 
 /** Lists the classes, the instances and the objects with getters in a value, but not the objects in the fields of an instance. */
 function codeIn(value: unknown): object[] {
@@ -98,6 +81,7 @@ const listenerReason = (name: string): string =>
 
 export class Escapes {
   readonly objects: EscapedObjects;
+  readonly members: UnwatchedMembers;
   /** For each warning about a synchronous method's work, whether that method has ever started work outside its callbacks. */
   private readonly hasOwnWork = new Map<string, boolean>();
   private readonly uses = new WeakMap<Method, (position: Position) => boolean>();
@@ -112,6 +96,7 @@ export class Escapes {
         this.call(name, method, self, given, (inputs) => Reflect.apply(method, self, inputs), reason),
       ),
     );
+    this.members = new UnwatchedMembers(host, this.objects);
     this.storedCallbacks = new StoredCallbacks(host, this);
     this.givenObjects = new GivenObjects(host, this, this.storedCallbacks);
   }
@@ -134,6 +119,7 @@ export class Escapes {
 
   /** Watches the contents of the promises, iterators and events, and the listeners of the emitters, in a value that a function gets. */
   noteShown(value: unknown, name: string): void {
+    this.members.noteShown(value, name);
     for (const each of objectsIn(value)) {
       this.objects.watchListeners(each, name, listenerReason(name));
       if (each instanceof Event)
@@ -165,6 +151,12 @@ export class Escapes {
   memberOf(name: string, key: symbol, member: unknown): unknown {
     if (!isFunction(member))
       this.objects.watch(member, `its object is stored in ${name} under a symbol; use a string as the key`);
+    else if (isSymbolOfUser(key))
+      return this.objects.observed(
+        member,
+        `${name}[${String(key)}]`,
+        "its key is a symbol; use a string as the key",
+      );
     if (key !== Symbol.iterator || !isFunction(member)) return member;
     this.objects.steps++;
     return new Proxy(member, {
