@@ -533,6 +533,8 @@ function callOutsideFunctions(part: Part, given: readonly unknown[], call: () =>
   if (!isThenable(result)) return exposed(handle);
   const isInFake = services !== undefined && runningScope() === services.scope;
   if (isInFake) {
+    const operation = services.runningCall.getStore() as Operation | undefined;
+    if (operation !== undefined) services.addedMethods?.noteInnerCall(operation.callee.name);
     if (!continuesOperation(part, services))
       services.warn(`${part.name}(...)`, "a fake or a callback that a fake had stored made the call");
   } else if (services?.strays.isStray && runningScope() !== undefined)

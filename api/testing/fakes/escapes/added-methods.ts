@@ -5,11 +5,10 @@
  */
 
 import { runningActivation } from "../../../../models/async/activation.ts";
-import { sourceOf } from "../identity/method-source.ts";
 import { isReplacedBy, unreplaced } from "../replacements.ts";
 import { isAsync, isClass, isDisposer, isFunction, isThenable, type Method, plainly } from "../shapes.ts";
 import { isDeclaredElsewhere, type Watcher } from "../watcher.ts";
-import { extensionsOf, objectsIn, reachesStandIn, shownObjectsIn } from "./contents.ts";
+import { extensionsOf, objectsIn, shownObjectsIn } from "./contents.ts";
 
 interface Host {
   readonly watcher: Watcher;
@@ -25,17 +24,17 @@ export interface Source {
   call(name: string, method: Method, self: unknown, given: unknown[]): unknown;
 }
 
-const ARROW = /^(async\s*)?(\([^)]*\)|[\w$]+)\s*=>/;
-
-/** A method such as `ackAll` may call the stand-ins in its object. Each of those calls must remain an operation of its own. */
-const mayCallStandIns = (method: Method, self: unknown): boolean =>
-  /\bthis\b/.test(sourceOf(method)) && !ARROW.test(sourceOf(method)) && reachesStandIn(self);
+/** The entries of `learnt` for a method. */
+const returnsPromise = (name: string): string => `the added method ${name} returns a promise`;
+const callsStandIns = (name: string): string => `the added method ${name} calls stand-ins`;
 
 export class AddedMethods {
   private readonly sources = new WeakMap<object, Source>();
   /** The methods of the functions' own objects, which a fake may hand back. */
   private readonly ofFunctions = new WeakSet<Method>();
   private readonly wrappers = new WeakSet<Method>();
+  /** The names of the methods that have been operations in this run. */
+  private readonly operations = new Set<string>();
   private readonly host: Host;
 
   constructor(host: Host) {
@@ -63,6 +62,14 @@ export class AddedMethods {
       }
   }
 
+  /**
+   * Notes that the method of an operation has made an asynchronous call of a stand-in, as `ackAll` does for each message. An added
+   * method then runs in its function instead, so that each of those calls is an operation.
+   */
+  noteInnerCall(name: string): void {
+    if (this.operations.has(name)) this.host.learnt.set(callsStandIns(name), []);
+  }
+
   private keepsIdentity(method: Method, key: string | symbol): boolean {
     if (isClass(method) || this.ofFunctions.has(method) || this.host.isCallback(method)) return true;
     return typeof key === "string" && isDeclaredElsewhere(method, key);
@@ -74,7 +81,7 @@ export class AddedMethods {
 
   /** `member` may be a wrapper of `EscapedObjects`, which warns about the calls that do not become operations. */
   private wrapperOf(member: Method, holder: object, key: string | symbol): Method {
-    const { host, sources } = this;
+    const { host, sources, operations } = this;
     const method = unreplaced(member);
     function apply(_: Method, self: object, given: unknown[]): unknown {
       // Code may take a function out of a field, and call it without its object.
@@ -82,13 +89,16 @@ export class AddedMethods {
       if (source === undefined || runningActivation() === undefined || host.watcher.isInFake)
         return Reflect.apply(member, self, given);
       const name = `${source.name}.${String(key)}`;
-      const returnsPromise = `the added method ${name} returns a promise`;
-      if ((isAsync(method) || host.learnt.has(returnsPromise)) && !mayCallStandIns(method, self)) {
+      if (
+        (isAsync(method) || host.learnt.has(returnsPromise(name))) &&
+        !host.learnt.has(callsStandIns(name))
+      ) {
         host.needsV5 = true;
+        operations.add(name);
         return source.call(name, method, self, given);
       }
       const result = Reflect.apply(member, self, given);
-      if (isThenable(result) && !mayCallStandIns(method, self)) host.learnt.set(returnsPromise, []);
+      if (isThenable(result)) host.learnt.set(returnsPromise(name), []);
       return result;
     }
     const proxy = new Proxy(member, { apply });

@@ -318,7 +318,8 @@ export class EscapedObjects {
       this.makeCall(name, method, self, given.map(unwrapped), reason),
     );
     // The method has only passed the call on to a stand-in, as a page of results does that holds its client.
-    if (runningScope()?.latest !== latestOperation && reachesStandIn(self)) return result;
+    if (runningScope()?.latest !== latestOperation && (isBuiltIn(self) || reachesStandIn(self)))
+      return result;
     // Creating a `Response` starts the stream of its body, which is not a request to the fake.
     const isAsynchronous = (startsOwnWork && tagOf(result) !== "Response") || isThenable(result);
     if (isAsynchronous) this.warn(`A call of ${name}(...)`, reason);

@@ -262,6 +262,30 @@ describe.each([
     expect(warnings()).toEqual([]);
   });
 
+  test.each([
+    ["a variable", (mail) => [{ notify: () => mail.send() }]],
+    ["an argument", (mail) => [{ notify: async (client) => client.send() }, mail]],
+  ])("so does a method that finds another service in %s", async (_, build) => {
+    const [methods, argument] = build(external("mail", () => ({ send: async () => "sent" })));
+    const db = external("db", () => ({ query: async () => Object.assign([], methods) }));
+    expect(await outcomeOf(async () => (await db.query()).notify(argument))).toEqual(["sent", 2]);
+    expect(warnings()).toEqual([]);
+  });
+
+  test("so does a read-only method", async () => {
+    const db = external("db", () => ({
+      async save() {},
+      async find() {
+        function save() {
+          return this.db.save();
+        }
+        return Object.defineProperties({}, { db: { value: this }, save: { value: save } });
+      },
+    }));
+    expect(await outcomeOf(async () => (await db.find()).save())).toEqual([undefined, 2]);
+    expect(warnings()).toEqual([]);
+  });
+
   test("synchronous methods and functions in fields stay as they are", async () => {
     const decode = async () => {};
     class Rows extends Array {
