@@ -180,11 +180,42 @@ test.each(Object.keys(DISGUISES))("a result with the disguise %s gets a warning"
   expectWarning();
 });
 
+test("a member of a callable client in a copied result gets a warning", async () => {
+  const build = (effect) => EXTENSIONS.field(Array, effect);
+  await timeoutsOf(["option", "callable"], build, plainly, { faults: ["timeout"], runs: 2 });
+  expectWarning();
+});
+
+test("a socket that goes to a synchronous callback gets a warning", async () => {
+  const server = external("server", () => ({
+    async ping() {},
+    forEach: (visit) => visit(EXTENSIONS.subclass(EventTarget, () => 1)),
+  }));
+  async function f() {
+    const sockets = [];
+    server.forEach((socket) => void sockets.push(socket));
+    await Promise.all([server.ping(), sockets[0].send()]);
+  }
+  await checkEveryFault({ f }, tolerant, { faults: ["timeout"] });
+  expectWarning();
+});
+
+test("watching a class leaves its built-in base class alone", async () => {
+  const seen = new Set();
+  const db = external("db", () => ({ errorType: async () => class extends Error {} }));
+  const f = () => db.errorType().then(() => void seen.add(Error.captureStackTrace));
+  await checkEveryFault({ f }, tolerant, { faults: ["timeout"] });
+  expect([...seen]).toEqual([Error.captureStackTrace]);
+});
+
 describe("a page of results with a method for the next page", () => {
   const bank = external("bank", () => ({
     charges: 0,
     async list() {
-      return Object.assign([{ id: 1 }], { chargeAll: async () => void this.charges++ });
+      // A duplicate call gets another page, so only a retry charges one page twice.
+      let charges = 0;
+      const chargeAll = async () => void (this.charges = Math.max(this.charges, ++charges));
+      return Object.assign([{ id: 1 }], { chargeAll });
     },
     async ping() {},
   }));
@@ -272,17 +303,14 @@ describe.each([
     expect(warnings()).toEqual([]);
   });
 
-  test("so does a read-only method", async () => {
+  test("so does a method whose key is a symbol", async () => {
     const db = external("db", () => ({
       async save() {},
-      async find() {
-        function save() {
-          return this.db.save();
-        }
-        return Object.defineProperties({}, { db: { value: this }, save: { value: save } });
+      async [SEND]() {
+        await this.save();
       },
     }));
-    expect(await outcomeOf(async () => (await db.find()).save())).toEqual([undefined, 2]);
+    expect(await outcomeOf(async () => db[SEND]())).toEqual([undefined, 1]);
     expect(warnings()).toEqual([]);
   });
 
