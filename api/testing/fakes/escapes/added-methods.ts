@@ -8,7 +8,7 @@ import { runningActivation } from "../../../../models/async/activation.ts";
 import { isReplacedBy, unreplaced } from "../replacements.ts";
 import { isAsync, isClass, isDisposer, isFunction, isThenable, type Method, plainly } from "../shapes.ts";
 import { isDeclaredElsewhere, type Watcher } from "../watcher.ts";
-import { extensionsOf, objectsIn, shownObjectsIn } from "./contents.ts";
+import { extensionsOf, objectsIn, shownContentsOf } from "./contents.ts";
 
 interface Host {
   readonly watcher: Watcher;
@@ -51,7 +51,7 @@ export class AddedMethods {
   /** Wraps the added methods in a value that a function gets from a fake. */
   noteShown(value: unknown, source: Source): void {
     const { replacements } = this.host.watcher;
-    for (const object of shownObjectsIn(value))
+    for (const object of shownContentsOf(value).objects)
       for (const { holder, key, value: member } of extensionsOf(object)) {
         if (!isFunction(member) || this.keepsIdentity(unreplaced(member), key)) continue;
         this.sources.set(object, source);

@@ -21,34 +21,43 @@ import {
 /** The levels of a result or of arguments that are searched. */
 const DEPTH = 5;
 
-/** Lists a value and the objects in it, except for functions and proxies. The outer ones come first. */
-export function objectsIn(
-  value: unknown,
-  isOpen: (each: object) => boolean = (each) => isCollection(each) || !isBuiltIn(each),
-): Set<object> {
-  const found = new Set<object>();
-  let level = [value];
-  for (let depth = 0; depth < DEPTH; depth++)
-    level = level.flatMap((each) => {
-      if (!isObject(each) || isFunction(each) || isProxy(each) || found.has(each)) return [];
-      found.add(each);
-      return isOpen(each) ? childrenOf(each) : [];
-    });
-  return found;
+type IsOpen = (each: object) => boolean;
+
+export interface Contents {
+  /** The value and the objects in it, except for functions and proxies. The outer ones come first. */
+  readonly objects: Set<object>;
+  readonly functions: Set<Method>;
 }
 
-/** Lists the functions in some objects, and the value itself if it is one. A mock's fields hold the arguments of its calls. */
-export const functionsIn = (value: unknown, objects: readonly object[]): Method[] =>
-  [value, ...objects.filter((each) => isCollection(each) || !isBuiltIn(each)).flatMap(childrenOf)]
-    .filter(isFunction)
-    .map(unreplaced)
-    .filter((each) => !isProxy(each) && !("mock" in each));
+function contentsOf(
+  value: unknown,
+  isOpen: IsOpen = (each) => !isBuiltIn(each) || isCollection(each),
+): Contents {
+  const [objects, functions] = [new Set<object>(), new Set<Method>()];
+  let level = [value];
+  for (let depth = 0; depth < DEPTH; depth++) {
+    const next: unknown[] = [];
+    for (const each of level) {
+      if (isFunction(each)) functions.add(each);
+      if (typeof each !== "object" || each === null || isProxy(each) || objects.has(each)) continue;
+      objects.add(each);
+      if (isOpen(each)) for (const child of childrenOf(each)) next.push(child);
+    }
+    level = next;
+  }
+  return { objects, functions };
+}
 
-/** Like `objectsIn`, but includes the members of callable clients. */
-export function shownObjectsIn(value: unknown): object[] {
-  const objects = [...objectsIn(value)];
-  const members = functionsIn(value, objects).flatMap((each) => (isClass(each) ? [] : childrenOf(each)));
-  return members.length === 0 ? objects : [...objects, ...objectsIn(members)];
+export const objectsIn = (value: unknown, isOpen?: IsOpen): Set<object> => contentsOf(value, isOpen).objects;
+
+/** Lists the contents of a value that a function gets, including the members of callable clients. */
+export function shownContentsOf(value: unknown): Contents {
+  const { objects, functions: all } = contentsOf(value);
+  // The fields of a mock hold the arguments of its calls.
+  const functions = [...all].map(unreplaced).filter((each) => !isProxy(each) && !("mock" in each));
+  for (const member of functions.flatMap((each) => (isClass(each) ? [] : childrenOf(each))))
+    for (const each of objectsIn(member)) objects.add(each);
+  return { objects, functions: new Set(functions) };
 }
 
 /** Lists the own members of an object, without the elements of a list. */
@@ -62,8 +71,17 @@ export function namedMembersOf(value: object): Member[] {
     .map((key) => memberOf(value, key));
 }
 
+/** Rules out most of the objects in a large result quickly. */
+function isOrdinary(value: object): boolean {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype === Array.prototype) return Reflect.ownKeys(value).at(-1) === "length";
+  if (prototype === Date.prototype) return Reflect.ownKeys(value).length === 0;
+  return prototype === Object.prototype && !(Symbol.toStringTag in value);
+}
+
 /** Lists the methods and the fields with objects that code has added to a built-in object. Promises and streams have rules of their own. */
 export function extensionsOf(value: object): Member[] {
+  if (isOrdinary(value)) return [];
   if (!isBuiltIn(value) || isFunction(value) || tagOf(value) === "Promise" || isStream(value)) return [];
   if (!isFunction(Reflect.get(globalThis, tagOf(value)))) return [];
   const inherited = addedMethodsOf(value).filter(({ holder }) => holder !== value);

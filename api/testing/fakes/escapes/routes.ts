@@ -32,7 +32,7 @@ import {
   type Position,
   usesOf,
 } from "./callback-source.ts";
-import { objectsIn } from "./contents.ts";
+import { objectsIn, shownContentsOf } from "./contents.ts";
 import { EscapedObjects, isContainer, type Host as ObjectsHost, unwrapped } from "./escaped-objects.ts";
 import { GivenObjects, type Invocation } from "./given-objects.ts";
 import { HOLDERS_MAX } from "./shared-holders.ts";
@@ -119,8 +119,9 @@ export class Escapes {
 
   /** Watches the contents of the promises, iterators and events, and the listeners of the emitters, in a value that a function gets. */
   noteShown(value: unknown, name: string): void {
-    this.members.noteShown(value, name);
-    for (const each of objectsIn(value)) {
+    const contents = shownContentsOf(value);
+    this.members.noteShown(contents, name);
+    for (const each of contents.objects) {
       this.objects.watchListeners(each, name, listenerReason(name));
       if (each instanceof Event)
         this.objects.watch(

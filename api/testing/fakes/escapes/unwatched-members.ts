@@ -13,7 +13,7 @@ import {
   methodsOf,
   tagOf,
 } from "../shapes.ts";
-import { functionsIn, namedMembersOf, shownObjectsIn } from "./contents.ts";
+import { type Contents, namedMembersOf, shownContentsOf } from "./contents.ts";
 import type { EscapedObjects } from "./escaped-objects.ts";
 
 export interface Host {
@@ -37,12 +37,11 @@ export class UnwatchedMembers {
     this.objects = objects;
   }
 
-  /** Watches a value that a function gets from a fake. */
-  noteShown(value: unknown, name: string): void {
+  /** Watches the contents of a value that a function gets from a fake. */
+  noteShown(contents: Contents, name: string): void {
     const { host, objects } = this;
-    const contents = shownObjectsIn(value);
     const advice = `use an ordinary object${host.addedMethods ? "" : ', or set the option faults to "all"'}`;
-    for (const each of contents) {
+    for (const each of contents.objects) {
       const tag = tagOf(each);
       objects.watchExtensions(
         each,
@@ -54,13 +53,13 @@ export class UnwatchedMembers {
         objects.watch(key, `its object is a key of a Map in ${name}; return that object in an array`);
       if (!isBuiltIn(each)) this.watchFrozenPrototypes(each, name);
     }
-    for (const each of functionsIn(value, contents).filter(isClass))
+    for (const each of contents.functions.values().filter(isClass))
       objects.watchClass(each, `its class comes from ${name}; keep that class in a property of the fake`);
   }
 
   /** The body may pass what it gets from a fake to a function. */
   noteShownToBody(value: unknown, reason: string): void {
-    for (const each of shownObjectsIn(value)) this.objects.watchExtensions(each, reason);
+    for (const each of shownContentsOf(value).objects) this.objects.watchExtensions(each, reason);
   }
 
   /** `Watcher` cannot replace a read-only method of a prototype, but the instance can have its own version. */
