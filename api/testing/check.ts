@@ -1,7 +1,7 @@
 /** `runOnce` and `checkEveryFault`: choose the runs of a test, and shrink the first that fails. */
 
 import { deploymentOf, methodOf, type TestDeployment } from "./deployment.ts";
-import { expectingAwait, reportDoubt } from "./doubts.ts";
+import { expectingAwait, reportDoubt, reportWarning } from "./doubts.ts";
 import { differenceOf, failureOf } from "./failure.ts";
 import { disableDebuggerSoon } from "./fakes/identity/breakpoints.ts";
 import { faultSpaceOf } from "./fault-space.ts";
@@ -142,9 +142,9 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
       tried.length < space.needed || space.required < singles.length
         ? `tried only ${tried.length} of ${singles.length} single faults`
         : `tried every crash, timeout and stall, but had no run left for ${singles.length - tried.length} of the faults late, lag and long`;
-    reportDoubt(
+    (tried.length < space.required ? reportDoubt : reportWarning)(
       `checkEveryFault ${untried}. Set the option runs to at least ${singles.length + 2} to try them all.`,
-      tried.length < space.required ? options : undefined,
+      options,
     );
     return coverage();
   }

@@ -66,7 +66,7 @@ export interface FailureContext {
 
 /** Returns the option that repeats a run, without the faults that the run never reached. */
 export function replayOf(
-  { schedule, monitor, wasPeriodic, needsV3, needsV4, needsV5, keepsOrder }: Run,
+  { schedule, monitor, wasPeriodic, needsV3, needsV4, keepsOrder }: Run,
   deployment: TestDeployment,
 ): string {
   const faults = schedule.faults.filter((each) =>
@@ -79,7 +79,6 @@ export function replayOf(
     isPeriodic: wasPeriodic,
     isBeforeV3: !needsV3,
     isBeforeV4: !needsV4,
-    isBeforeV5: !needsV5,
     hasOverloads,
     keepsOrder,
     relaysObjects: hasObjectRemedies(deployment.learnt) || hasCallbackResults(deployment.learnt),

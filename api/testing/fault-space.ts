@@ -151,14 +151,14 @@ export function faultSpaceOf(
     ),
     ...pauses,
   ];
-  const optional = requests.filter((each) => each.isOptional || (each.isIndirect && faults !== "all"));
-  const isOptional = (fault: OperationFault): boolean => optional.some((each) => isSamePoint(each, fault));
-  const required = all.filter((each) => !isOptional(each));
+  const indirect = faults === "all" ? [] : requests.filter(({ isIndirect }) => isIndirect);
+  const isIndirect = (fault: OperationFault): boolean => indirect.some((each) => isSamePoint(each, fault));
+  const required = all.filter((each) => !isIndirect(each));
   const isNeeded = ({ kind, isLong }: OperationFault): boolean =>
     faults !== undefined || !(isLong || kind === "late" || kind === "lag");
   return {
     requests,
-    singles: [...required, ...all.filter(isOptional)],
+    singles: [...required, ...all.filter(isIndirect)],
     required: required.length,
     needed: required.findLastIndex(isNeeded) + 1,
     nodeFaults: has("node") ? singleFaults(ofFunctions, NODE_FAULTS) : [],

@@ -85,15 +85,17 @@ export function expectOptions(who: string, body: unknown, options: SearchOptions
 
 /** An unknown option is only a warning, because released tests may pass any third argument to `external`. */
 export function expectServiceOptions(service: string, options: ExternalOptions): void {
-  const { changesArguments, singleConnection, sharesAsyncContext, ...others } = options ?? {};
+  const { changesArguments, singleConnection, sharesAsyncContext, addsRemoteMethods, ...others } =
+    options ?? {};
   expectValue("changesArguments", changesArguments, BOOLEAN);
   expectValue("singleConnection", singleConnection, BOOLEAN);
   expectValue("sharesAsyncContext", sharesAsyncContext, BOOLEAN);
+  expectValue("addsRemoteMethods", addsRemoteMethods, BOOLEAN);
   const ignored = isRecord(options)
     ? Object.keys(others).map((name) => `the option "${name}"`)
     : ["its third argument"];
   for (const each of ignored)
     console.warn(
-      `external("${service}", ...) ignores ${each}. Its options are changesArguments, singleConnection and sharesAsyncContext, and each is true or false.`,
+      `external("${service}", ...) ignores ${each}. Its options are changesArguments, singleConnection, sharesAsyncContext and addsRemoteMethods, and each is true or false.`,
     );
 }

@@ -41,7 +41,6 @@ export interface Run extends RunWithWrappers {
   /** See `Services`. */
   readonly needsV3: boolean;
   readonly needsV4: boolean;
-  readonly needsV5: boolean;
   readonly hasReordered: boolean;
   readonly cautions: readonly string[];
   readonly hasConcurrentCalls: boolean;
@@ -278,7 +277,6 @@ function attempt(
       wasPeriodic,
       needsV3: services.needsV3,
       needsV4: services.needsV4,
-      needsV5: services.needsV5,
       hasReordered: services.hasReordered,
       wrappers: [...services.callbacks.uses, ...services.returned.uses],
       sawWrapper: services.callbacks.sawWrapper,

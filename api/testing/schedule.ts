@@ -32,11 +32,6 @@ export interface Schedule {
    * string means one unless it has the word `v4`, which implies `v3`.
    */
   readonly isBeforeV4?: boolean;
-  /**
-   * Whether the methods that fakes add to built-in objects are never operations. Versions before 0.47 made only such runs, so a
-   * replay string means one unless it has the word `v5`, which implies `v4`.
-   */
-  readonly isBeforeV5?: boolean;
   /** Whether a replay must first find the synchronous overloads of fakes, because its faults do not count their calls. */
   readonly hasOverloads?: boolean;
   /** Whether a replay uses program order, as its search did. See `CallOrder`. */
@@ -61,7 +56,6 @@ export function formatSchedule(
     isPeriodic,
     isBeforeV3,
     isBeforeV4,
-    isBeforeV5,
     hasOverloads,
     keepsOrder,
     relaysObjects,
@@ -74,12 +68,10 @@ export function formatSchedule(
     ({ kind, when, method, call, operation, isLong, forNanos }) =>
       `${kind} ${when} ${nameOf(method)}#${call}.${operation}${isLong ? ` for ${longTime(forNanos!)}` : ""}`,
   );
-  const version = [!isBeforeV5 && "v5", !isBeforeV4 && "v4", !isBeforeV3 && "v3", !isPeriodic && "v2"].find(
-    Boolean,
-  );
+  const earlierVersion = isBeforeV3 ? !isPeriodic && "v2" : "v3";
   return [
     `seed ${seed}`,
-    version,
+    isBeforeV4 ? earlierVersion : "v4",
     hasOverloads && "overloads",
     keepsOrder && "ordered",
     relaysObjects && "objects",
@@ -92,7 +84,7 @@ export function formatSchedule(
     .join(", ");
 }
 
-const WORDS = ["v2", "v3", "v4", "v5", "overloads", "ordered", "objects", "originals", "delays", "spread"];
+const WORDS = ["v2", "v3", "v4", "overloads", "ordered", "objects", "originals", "delays", "spread"];
 const KINDS = [...FUNCTION_FAULTS, ...NODE_FAULTS, ...TEST_FAULTS].join("|");
 const FAULT = new RegExp(`^(${KINDS}) (before|after) (\\S+)#(\\d+)\\.(\\d+)(?: for (\\d+ ?(?:s|min)))?$`);
 
@@ -129,7 +121,6 @@ export function parseSchedule(text: string, { functions }: TestDeployment): Sche
     isPeriodic: isBefore(2),
     isBeforeV3: isBefore(3),
     isBeforeV4: isBefore(4),
-    isBeforeV5: isBefore(5),
     ...(parts.includes("overloads") && { hasOverloads: true }),
     ...(parts.includes("ordered") && { keepsOrder: true }),
     ...(parts.includes("objects") && { relaysObjects: true }),

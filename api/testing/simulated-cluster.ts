@@ -130,7 +130,7 @@ export class SimulatedCluster implements Activity {
       onChange: (atNanos) => this.expectChange(atNanos),
     });
     this.restarts = new Restarts(simulation, this.monitor.trace!, workflows, () => this.faults.isDisturbed);
-    this.services = new Services(simulation, this.monitor, deployment, schedule);
+    this.services = new Services(simulation, this.monitor, deployment.learnt, schedule);
     this.heartbeatsUntilNanos = isPeriodic ? Infinity : startUpNanos + PERIODIC_NANOS;
     simulation.addObserver((_, observed) => this.log.observe(observed));
     simulation.recorder.deferHistograms();

@@ -94,6 +94,12 @@ export interface ExternalOptions {
    */
   readonly singleConnection?: boolean | undefined;
   /**
+   * Whether the asynchronous methods that the fake adds to built-in objects send requests, as in `class Socket extends EventTarget`
+   * or an array with `nextPage`. If it is true, their calls are operations. Set it to false if they are local helpers. By default,
+   * such a call gets no faults and causes a warning.
+   */
+  readonly addsRemoteMethods?: boolean | undefined;
+  /**
    * Whether the fake's asynchronous methods see their caller's `AsyncLocalStorage` values. Set it to true for a client that reads the
    * current tenant or transaction there, or sets it with `enterWith`. Set it to false for a server. By default, missing such a value
    * causes a warning. A method that waits for an async callback always sees its caller's values.

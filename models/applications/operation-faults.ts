@@ -146,11 +146,10 @@ export function issueMonitored<Context>(
     ifExternal(request)?.drop();
     return hold(place, task, downNanos, { next: "deliver", result: TIMED_OUT });
   }
-  const { isIndirect, isOptional, isOrdered } = request as Partial<ExternalTarget>;
+  const { isIndirect, isOrdered } = request as Partial<ExternalTarget>;
   const fault = monitorOf(place).faultAt({
     service,
     isIndirect,
-    isOptional,
     isOrdered,
     method: call.method,
     call: call.call,

@@ -14,7 +14,6 @@ export interface ExternalTarget {
   readonly name: string;
   /** See `IssuedRequest`. */
   readonly isIndirect: boolean;
-  readonly isOptional?: boolean | undefined;
   readonly isOrdered: boolean;
 }
 

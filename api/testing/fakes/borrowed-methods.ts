@@ -1,7 +1,7 @@
 /**
  * Notices a function that calls a fake's method without its stand-in, after code has taken the method from a prototype or a
- * descriptor. Mock libraries restore methods from there, so bokisim cannot wrap them. It looks for them in the stack of
- * each new promise instead.
+ * descriptor. Mock libraries restore methods from there, so bokisim cannot wrap them. Nor can it wrap a read-only method. It looks for
+ * both kinds in the stack of each new promise instead.
  */
 
 import { promiseHooks } from "node:v8";
@@ -10,7 +10,7 @@ import { isOutside } from "../../../models/system/user-code/source-line.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { sourceOf } from "./identity/method-source.ts";
 import { type AnyFunction, type FrameTest, fileOf, framesOf, runningFrames } from "./running-code.ts";
-import { implementationOf, isAsync, isObject, type Method, methodsOf } from "./shapes.ts";
+import { implementationOf, isAsync, isObject, type Member, type Method, methodsOf } from "./shapes.ts";
 
 /** A fake's method may create its promise in a helper, so the captured stack must include a few callers. */
 const FRAMES = 8;
@@ -44,6 +44,8 @@ interface Exposed {
   readonly name: string;
   readonly method: Method;
   readonly frameName: string;
+  /** The end of the warning about a call. */
+  readonly reason: string;
   /** The inspector is slow, so it is asked only after a frame has had the method's name. */
   isRunning?: FrameTest;
 }
@@ -67,13 +69,20 @@ interface OfTest {
 
 const ofTests = new WeakMap<object, OfTest>();
 
+const BORROWED =
+  "a function called that method on a clone, on another instance or through reflection; call it on the object that external(...) returns";
+
 function expose(methods: ExposedMethods, name: string, owner: unknown): void {
-  for (const { key, value } of isObject(owner) && !isProxy(owner) ? methodsOf(owner) : []) {
+  add(methods, name, isObject(owner) && !isProxy(owner) ? methodsOf(owner) : [], BORROWED);
+}
+
+function add(methods: ExposedMethods, name: string, members: readonly Member[], reason: string): void {
+  for (const { key, value } of members) {
     if (value === undefined || typeof key === "symbol") continue;
     const method = implementationOf(value);
     const frameName = String(Reflect.getOwnPropertyDescriptor(method, "name")?.value).replace(/^bound /, "");
     const id = `${name}.${key} ${sourceOf(method)}`;
-    if (!methods.has(id)) methods.set(id, { name: `${name}.${key}`, method, frameName });
+    if (!methods.has(id)) methods.set(id, { name: `${name}.${key}`, method, frameName, reason });
   }
 }
 
@@ -82,7 +91,7 @@ export const exposeBetweenRuns = (name: string, owner: unknown): void => expose(
 export class BorrowedMethods {
   private readonly test: OfTest;
   private readonly isInFake: () => boolean;
-  private readonly onCall: (name: string) => void;
+  private readonly onCall: (name: string, reason: string) => void;
   private stop: (() => void) | undefined;
   /** Set while a stack is inspected, because the inspector may create promises too. */
   private isInspecting = false;
@@ -106,6 +115,11 @@ export class BorrowedMethods {
     this.inspect(runningFrames(FRAMES), isAsync);
   }
 
+  exposeReadOnly(name: string, members: readonly Member[]): void {
+    add(this.test.methods, name, members, "that method is read-only; make it writable");
+    this.begin();
+  }
+
   private readonly notePromise = (): void => {
     if (this.isInFunction && this.test.stacksLeft-- > 0)
       this.inspect(runningFrames(FRAMES, this.notePromise), () => true);
@@ -122,7 +136,7 @@ export class BorrowedMethods {
       // The outermost method is the one that the function has called.
       for (const frame of frames.filter((each) => !each.isAsync() && isOfProgram(each)).reverse())
         for (const each of this.test.methods.values())
-          if (counts(each.method) && isFrameOf(each, frame)) return void this.onCall(each.name);
+          if (counts(each.method) && isFrameOf(each, frame)) return void this.onCall(each.name, each.reason);
     } finally {
       this.isInspecting = false;
     }

@@ -54,6 +54,7 @@ export function external<Fake extends object>(
     create,
     changesArguments,
     sharesAsyncContext: options?.sharesAsyncContext,
+    addsRemoteMethods: options?.addsRemoteMethods,
     current,
     isIndirect: false,
     isOrdered: false,

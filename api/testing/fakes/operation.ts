@@ -227,8 +227,7 @@ export class Operation implements Passer {
     };
     const { name, service, origin } = callee;
     const isOrdered = callee.isOrdered || isDeclared(callee.connection);
-    const isIndirect = callee.isIndirect || inContext !== undefined;
-    const target = { name, service, isOrdered, isIndirect, isOptional: callee.isOptional };
+    const target = { name, service, isOrdered, isIndirect: callee.isIndirect || inContext !== undefined };
     this.caller.endListeners.add(this.close);
     const steps = this.steps(target, origin?.given ?? given, begin, inCaller);
     return activation.scope.promise(name, this.site, (settle) => activation.drive(steps, settle));

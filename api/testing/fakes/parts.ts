@@ -31,11 +31,12 @@ export interface Part
     | "sharesAsyncContext"
     | "owner"
     | "isIndirect"
-    | "isOptional"
     | "isOrdered"
     | "connection"
     | "origin"
   > {
+  /** See `ExternalOptions`. */
+  readonly addsRemoteMethods: boolean | undefined;
   current(): unknown;
   /** Each returns one of the objects through which code has reached this part. */
   readonly holders: readonly (() => unknown)[];
@@ -128,10 +129,10 @@ export function watched(
 }
 
 /** The body gets the fake's own objects, and may pass them to a function. */
-export function watchedForBody({ name }: Part, value: unknown): unknown {
+export function watchedForBody({ name, addsRemoteMethods }: Part, value: unknown): unknown {
   const services = currentServices();
   const reason = "the body obtained that object; obtain it in the function";
-  services?.escapes?.members.noteShownToBody(value, reason);
+  if (addsRemoteMethods !== false) services?.escapes?.noteShownToBody(value, reason);
   services?.watcher.watch(
     value,
     (method) => services.warn(`${name}.${method}(...)`, reason),

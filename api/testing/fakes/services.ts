@@ -18,7 +18,6 @@ import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { TestDeployment } from "../deployment.ts";
 import type { Schedule } from "../schedule.ts";
-import type { SearchOptions } from "../types.ts";
 import { BorrowedMethods } from "./borrowed-methods.ts";
 import { CallOrder } from "./call-order.ts";
 import { Connections } from "./connections.ts";
@@ -143,8 +142,7 @@ export class Services {
   readonly borrowed: BorrowedMethods;
   /** It is set only if the run watches for escaped objects. */
   readonly escapes: Escapes | undefined;
-  /** It is set only if the methods that fakes add to built-in objects are operations. */
-  readonly addedMethods: AddedMethods | undefined;
+  readonly addedMethods: AddedMethods = new AddedMethods(this);
   /** In a fake's code, the operation that has called it. */
   readonly runningCall: OwnStorage<object> = new OwnStorage();
   /** In a callback, the fake's context, in which a fake may keep the current transaction. */
@@ -169,8 +167,6 @@ export class Services {
   needsV3 = false;
   /** The same for `isBeforeV4`. */
   needsV4 = false;
-  /** The same for `isBeforeV5`. */
-  needsV5 = false;
   /** Whether a request has overtaken another on its connection. */
   hasReordered = false;
   readonly isBeforeV3: boolean;
@@ -192,8 +188,8 @@ export class Services {
   constructor(
     simulation: Simulation,
     monitor: OperationMonitor,
-    { learnt, options }: TestDeployment,
-    { isBeforeV3 = false, isBeforeV4 = false, isBeforeV5, watchesEscapes }: Schedule,
+    learnt: Services["learnt"],
+    { isBeforeV3 = false, isBeforeV4 = false, watchesEscapes }: Schedule,
   ) {
     const trace = monitor.trace!;
     this.learnt = learnt;
@@ -214,16 +210,9 @@ export class Services {
     this.borrowed = new BorrowedMethods(
       learnt,
       () => this.watcher.isInFake || this.inherited.inherits,
-      (name) =>
-        this.caution(
-          `${name}(...)`,
-          "a function called that method on a clone, on another instance or through reflection; call it on the object that external(...) returns",
-        ),
+      (name, reason) => this.caution(`${name}(...)`, reason),
     );
     this.escapes = watchesEscapes ? new Escapes(this) : undefined;
-    // An added method may be a local helper, which a correct test without `faults: "all"` expects never to fail.
-    const hasAllFaults = (options as SearchOptions).faults === "all";
-    this.addedMethods = hasAllFaults && !isBeforeV5 ? new AddedMethods(this) : undefined;
     this.connections = new Connections(this, simulation);
     this.fills = new Fills(learnt);
     this.handedBack = new HandedBack(learnt);

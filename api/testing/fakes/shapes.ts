@@ -71,7 +71,9 @@ const hasSlot = (value: object, name: RegExp): boolean =>
 
 /** Whether code may subscribe to a value by setting a property such as `onmessage`, which need not exist yet. */
 const isSocket = (value: object): boolean =>
-  hasSlot(value, SOCKET_SLOT) || ["close", "send", "postMessage"].some((key) => has(value, key));
+  hasSlot(value, SOCKET_SLOT) ||
+  // This check must not run a getter, which may send a request.
+  ["close", "send", "postMessage"].some((key) => !hasGetter(value, key) && has(value, key));
 
 /** Whether setting a property subscribes to a socket. Any other assignment may only change a row of data. */
 export const isSlotOfSocket = (value: object, key: string): boolean =>
@@ -230,6 +232,12 @@ export function storedIn(value: object | null, key: PropertyKey): unknown {
   if (value === null) return undefined;
   const member = Reflect.getOwnPropertyDescriptor(value, key);
   return member === undefined ? storedIn(Object.getPrototypeOf(value), key) : member.value;
+}
+
+export function hasGetter(value: unknown, key: PropertyKey): boolean {
+  if (!isObject(value) || isProxy(value)) return false;
+  const member = Reflect.getOwnPropertyDescriptor(value, key);
+  return member === undefined ? hasGetter(Object.getPrototypeOf(value), key) : member.get !== undefined;
 }
 
 export const methodsOf = (value: object): Member[] =>

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts";
 import { isTemporal } from "../../../sim/structures/temporal.ts";
+import { bufferWithMethods } from "./escapes/contents.ts";
 import { dataOf, tagOf } from "./shapes.ts";
 
 export interface Snapshot {
@@ -29,7 +30,7 @@ function isUnchanged(value: unknown, before: unknown): boolean {
 export function snapshotOf(row: object): Snapshot {
   const data = dataOf(row).filter(({ writable, value }) => writable && tagOf(value) !== "Promise");
   const copy = (): Snapshot["fields"] =>
-    new Map(data.map(({ key, value }) => [key, detachedCopy(value, () => {})]));
+    new Map(data.map(({ key, value }) => [key, detachedCopy(value, () => {}, bufferWithMethods)]));
   const [fields, unchanged] = [copy(), copy()];
   return {
     fields,

@@ -10,6 +10,7 @@ import { userCodeError } from "../../../models/system/user-code/user-code-error.
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { CLASS_KEYS, exposeBetweenRuns, mayBorrow } from "./borrowed-methods.ts";
 import { asConnection, beginsTransaction } from "./connections.ts";
+import { bufferWithMethods } from "./escapes/contents.ts";
 import { unwrapped } from "./escapes/escaped-objects.ts";
 import { type Giver, withObjectRelays, withRelays, withRemedy } from "./events/listeners.ts";
 import type { ObjectRemedy } from "./events/object-remedies.ts";
@@ -48,6 +49,7 @@ import {
   type Collection,
   chainMethodsOf,
   dataOf,
+  hasGetter,
   holdsListeners,
   isAsync,
   isBuiltIn,
@@ -187,11 +189,21 @@ function isForeign(owner: unknown, key: string | symbol): boolean {
   return key in Function && !(isFunction(member) && (isProxy(member) || isAsync(member)));
 }
 
+function readMember({ name, current }: Part, key: string | symbol): unknown {
+  const [owner, services] = [current() as object, currentServices()];
+  const read = (): unknown => Reflect.get(owner, key);
+  if (!services?.escapes || !runningActivation() || services.watcher.isInFake || !hasGetter(owner, key))
+    return read();
+  return services.escapes.readGetter(`${name}.${String(key)}`, read, (each) =>
+    hasPendingPromise(each, services),
+  );
+}
+
 function memberOf(part: Part, key: string | symbol): unknown {
   const owner = part.current();
   function current(): unknown {
     const services = currentServices();
-    const member = services?.members.pinned(current) ?? unwrapped(Reflect.get(part.current() as object, key));
+    const member = services?.members.pinned(current) ?? unwrapped(readMember(part, key));
     return services?.escapes ? services.callbacks.unwatched(member) : member;
   }
   if (isForeign(owner, key)) {
@@ -306,8 +318,7 @@ function received(part: Part, value: unknown, services: Services): unknown {
         else services.emitters.watch(copy, part.name);
         services.emitters.linkSlots(copy, each, part.name);
       });
-    if (!stays || !services.usesV3())
-      return isAllPrivate(each) ? each : services.escapes?.members.forCopy(each, part.name);
+    if (!stays || !services.usesV3()) return isAllPrivate(each) ? each : bufferWithMethods(each);
     const handle = partFor(each, true);
     if (handle.isOrdered || isFunction(each)) return standIn(handle);
     const { fields, flush } = snapshotOf(each);
@@ -325,11 +336,12 @@ function received(part: Part, value: unknown, services: Services): unknown {
 
 /** The wrappers of `AddedMethods` come last, so that `Escapes` sees only the calls that have not become operations. */
 function noteShown(part: Part, value: unknown, { escapes, addedMethods }: Services): void {
-  escapes?.noteShown(value, part.name);
-  addedMethods?.noteShown(value, {
+  escapes?.noteShown(value, part);
+  if (!part.addsRemoteMethods) return;
+  addedMethods.noteShown(value, {
     name: part.name,
     call(name, method, self, given) {
-      const member = { name, current: () => method, owner: () => self, isIndirect: true, isOptional: true };
+      const member = { name, current: () => method, owner: () => self, isIndirect: true };
       return callMethod({ ...part, ...member, holders: [], flush: undefined, origin: undefined }, given);
     },
   });
@@ -355,7 +367,7 @@ function giverTo(part: Part): Giver | undefined {
 function withListeners(part: Part, given: unknown, remedy?: ObjectRemedy): unknown {
   const giver = giverTo(part);
   if (giver === undefined) return given;
-  giver.services.addedMethods?.noteGiven(given);
+  if (part.addsRemoteMethods) giver.services.addedMethods.noteGiven(given);
   return remedy === undefined ? withRelays(given, giver) : withRemedy(given, giver, remedy);
 }
 
@@ -533,8 +545,6 @@ function callOutsideFunctions(part: Part, given: readonly unknown[], call: () =>
   if (!isThenable(result)) return exposed(handle);
   const isInFake = services !== undefined && runningScope() === services.scope;
   if (isInFake) {
-    const operation = services.runningCall.getStore() as Operation | undefined;
-    if (operation !== undefined) services.addedMethods?.noteInnerCall(operation.callee.name);
     if (!continuesOperation(part, services))
       services.warn(`${part.name}(...)`, "a fake or a callback that a fake had stored made the call");
   } else if (services?.strays.isStray && runningScope() !== undefined)

@@ -40,7 +40,7 @@ interface Routes {
     given: unknown[],
     call: (inputs: unknown[]) => unknown,
   ): unknown;
-  noteShown(value: unknown, name: string): void;
+  noteShown(value: unknown, origin: { readonly name: string }): void;
 }
 
 export interface WatchedCall {
@@ -153,7 +153,7 @@ export class Watcher {
         const { result, startsWork } = this.call(() =>
           routes ? routes.call(name, target, self, given, call) : call(given),
         );
-        routes?.noteShown(result, `${name}()`);
+        routes?.noteShown(result, { name: `${name}()` });
         if (startsWork || isThenable(result)) listener(name, true);
         else if (
           this.clientUses > clientUses ||

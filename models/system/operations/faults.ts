@@ -33,8 +33,6 @@ export interface IssuedRequest extends OperationPoint {
   readonly service?: string | undefined;
   /** Whether it reaches a fake through a callback, a list, an iterator, a callable client or a result without an `async` method. */
   readonly isIndirect?: boolean | undefined;
-  /** Whether the call goes through a method that a fake has added to a built-in object. No budget has to cover its faults. */
-  readonly isOptional?: boolean | undefined;
   /** Whether it uses a connection to a fake, so that the next request cannot overtake it. */
   readonly isOrdered?: boolean | undefined;
   readonly atNanos: Nanos;

@@ -1,6 +1,6 @@
 /** Lists the objects and methods inside a value that a function and a fake exchange. */
 
-import { handles } from "../../../../models/system/operations/show-value.ts";
+import { inspect, types } from "node:util";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
 import { unreplaced } from "../replacements.ts";
 import {
@@ -18,7 +18,7 @@ import {
   tagOf,
 } from "../shapes.ts";
 
-/** The levels of a result or of arguments that are searched. */
+/** The levels of arguments that are searched. */
 const DEPTH = 5;
 
 type IsOpen = (each: object) => boolean;
@@ -29,13 +29,12 @@ export interface Contents {
   readonly functions: Set<Method>;
 }
 
-function contentsOf(
-  value: unknown,
-  isOpen: IsOpen = (each) => !isBuiltIn(each) || isCollection(each),
-): Contents {
+const hasContents: IsOpen = (each) => !isBuiltIn(each) || isCollection(each);
+
+function contentsOf(value: unknown, isOpen: IsOpen, depthMax: number): Contents {
   const [objects, functions] = [new Set<object>(), new Set<Method>()];
   let level = [value];
-  for (let depth = 0; depth < DEPTH; depth++) {
+  for (let depth = 0; depth < depthMax && level.length > 0; depth++) {
     const next: unknown[] = [];
     for (const each of level) {
       if (isFunction(each)) functions.add(each);
@@ -48,11 +47,16 @@ function contentsOf(
   return { objects, functions };
 }
 
-export const objectsIn = (value: unknown, isOpen?: IsOpen): Set<object> => contentsOf(value, isOpen).objects;
+export const objectsIn = (value: unknown, isOpen: IsOpen = hasContents): Set<object> =>
+  contentsOf(value, isOpen, DEPTH).objects;
 
 /** Lists the contents of a value that a function gets, including the members of callable clients. */
 export function shownContentsOf(value: unknown): Contents {
-  const { objects, functions: all } = contentsOf(value);
+  const { objects, functions: all } = contentsOf(
+    value,
+    (each) => hasContents(each) && !isStream(each),
+    Infinity,
+  );
   // The fields of a mock hold the arguments of its calls.
   const functions = [...all].map(unreplaced).filter((each) => !isProxy(each) && !("mock" in each));
   for (const member of functions.flatMap((each) => (isClass(each) ? [] : childrenOf(each))))
@@ -60,15 +64,28 @@ export function shownContentsOf(value: unknown): Contents {
   return { objects, functions: new Set(functions) };
 }
 
+const ONLY_FIELDS = { maxArrayLength: 0, depth: 0, customInspect: false, colors: false };
+
 /** Lists the own members of an object, without the elements of a list. */
 export function namedMembersOf(value: object): Member[] {
-  // Listing the keys of a buffer would create a string for each byte.
-  if (ArrayBuffer.isView(value)) return [];
+  // Listing the keys of a buffer creates a string for each byte, whereas `inspect` can show only its other fields.
+  if (ArrayBuffer.isView(value) && !inspect(value, ONLY_FIELDS).includes(":")) return [];
   const keys = Reflect.ownKeys(value);
   // The indices of an array come before its first other key, which is always `length`.
   return keys
     .slice(Array.isArray(value) ? keys.lastIndexOf("length") + 1 : 0)
     .map((key) => memberOf(value, key));
+}
+
+/** Copies a buffer that has methods in its fields, which an ordinary copy would lose. Returns undefined for any other value. */
+export function bufferWithMethods(value: object): object | undefined {
+  const methods = types.isTypedArray(value)
+    ? namedMembersOf(value).filter((each) => isFunction(each.value))
+    : [];
+  if (methods.length === 0) return undefined;
+  const copy = Uint8Array.prototype.slice.call(value);
+  for (const { key, value: method } of methods) Reflect.set(copy, key, method);
+  return copy;
 }
 
 /** Rules out most of the objects in a large result quickly. */
@@ -80,22 +97,15 @@ function isOrdinary(value: object): boolean {
 }
 
 /** Lists the methods and the fields with objects that code has added to a built-in object. Promises and streams have rules of their own. */
-export function extensionsOf(value: object): Member[] {
+export function addedMembersOf(value: object): Member[] {
   if (isOrdinary(value)) return [];
   if (!isBuiltIn(value) || isFunction(value) || tagOf(value) === "Promise" || isStream(value)) return [];
   if (!isFunction(Reflect.get(globalThis, tagOf(value)))) return [];
   const inherited = addedMethodsOf(value).filter(({ holder }) => holder !== value);
-  // A buffer's own keys are not listed, but it may have got its own version of an inherited method.
-  if (ArrayBuffer.isView(value))
-    return inherited.map((each) => (Object.hasOwn(value, each.key) ? memberOf(value, each.key) : each));
+  // If a buffer's prototype is frozen, bokisim's wrappers are hidden fields of the buffer, which `namedMembersOf` does not list.
+  const shadowed = ArrayBuffer.isView(value) ? inherited.filter(({ key }) => Object.hasOwn(value, key)) : [];
+  if (shadowed.length > 0) return [...shadowed.map(({ key }) => memberOf(value, key)), ...inherited];
   // The platform keeps its own state under symbols.
   const own = namedMembersOf(value).filter((each) => typeof each.key === "string" && isObject(each.value));
   return [...own, ...inherited];
-}
-
-/** Whether a method can reach a stand-in through its receiver. */
-export function reachesStandIn(self: unknown): boolean {
-  if (!isObject(self) || isProxy(self)) return handles.has(self as object);
-  const contents = [...childrenOf(self), ...namedMembersOf(self).map(({ value }) => value)];
-  return [...objectsIn(contents)].flatMap(childrenOf).some((each) => handles.has(each as object));
 }

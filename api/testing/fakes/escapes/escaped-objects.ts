@@ -31,7 +31,7 @@ import {
 } from "../shapes.ts";
 import type { Watcher } from "../watcher.ts";
 import { AwaitedValues } from "./awaited-values.ts";
-import { extensionsOf, reachesStandIn } from "./contents.ts";
+import { addedMembersOf } from "./contents.ts";
 import { SharedHolders, type User } from "./shared-holders.ts";
 
 /** The levels of fields that are watched at once. The result of a method or a getter is watched when a function obtains it. */
@@ -173,7 +173,7 @@ export class EscapedObjects {
     if (depth >= DEPTH - 1 && isAsync(value))
       this.warn(`Any call of ${(value as Method).name || "an async function"}(...)`, reason);
     this.watchListeners(value, "emitter", reason);
-    this.watchExtensions(value, reason, depth);
+    this.watchAddedMembers(value, reason, depth);
     if (isCollection(value))
       for (const each of Array.isArray(value) ? value : [...value.entries()].flat())
         this.watch(each, reason, depth - 1);
@@ -186,8 +186,8 @@ export class EscapedObjects {
   }
 
   /** Watches the methods and fields that a fake has added to a built-in object. */
-  watchExtensions(value: object, reason: string, depth: number = DEPTH): void {
-    for (const { holder, key, value: member, get } of this.isKept(value) ? [] : extensionsOf(value)) {
+  watchAddedMembers(value: object, reason: string, depth: number = DEPTH): void {
+    for (const { holder, key, value: member, get } of this.isKept(value) ? [] : addedMembersOf(value)) {
       const method: unknown = member ?? get;
       if (!isFunction(method)) {
         if (!String(key).startsWith("_")) this.watch(member, reason, depth - 1);
@@ -313,13 +313,9 @@ export class EscapedObjects {
   private call(name: string, method: Method, self: unknown, given: unknown[], reason?: string): unknown {
     if (reason === undefined || !this.isInFunction) return Reflect.apply(method, self, given);
     this.steps++;
-    const latestOperation = runningScope()?.latest;
     const { result, startsOwnWork } = this.host.watcher.call(() =>
       this.makeCall(name, method, self, given.map(unwrapped), reason),
     );
-    // The method has only passed the call on to a stand-in, as a page of results does that holds its client.
-    if (runningScope()?.latest !== latestOperation && (isBuiltIn(self) || reachesStandIn(self)))
-      return result;
     // Creating a `Response` starts the stream of its body, which is not a request to the fake.
     const isAsynchronous = (startsOwnWork && tagOf(result) !== "Response") || isThenable(result);
     if (isAsynchronous) this.warn(`A call of ${name}(...)`, reason);

@@ -33,11 +33,11 @@ import {
   usesOf,
 } from "./callback-source.ts";
 import { objectsIn, shownContentsOf } from "./contents.ts";
+import { type Host as MembersHost, type Origin, watchDataMembers } from "./data-members.ts";
 import { EscapedObjects, isContainer, type Host as ObjectsHost, unwrapped } from "./escaped-objects.ts";
 import { GivenObjects, type Invocation } from "./given-objects.ts";
 import { HOLDERS_MAX } from "./shared-holders.ts";
 import { type Host as CallbacksHost, StoredCallbacks } from "./stored-callbacks.ts";
-import { type Host as MembersHost, UnwatchedMembers } from "./unwatched-members.ts";
 
 type Host = ObjectsHost & CallbacksHost & MembersHost;
 
@@ -81,7 +81,6 @@ const listenerReason = (name: string): string =>
 
 export class Escapes {
   readonly objects: EscapedObjects;
-  readonly members: UnwatchedMembers;
   /** For each warning about a synchronous method's work, whether that method has ever started work outside its callbacks. */
   private readonly hasOwnWork = new Map<string, boolean>();
   private readonly uses = new WeakMap<Method, (position: Position) => boolean>();
@@ -96,7 +95,6 @@ export class Escapes {
         this.call(name, method, self, given, (inputs) => Reflect.apply(method, self, inputs), reason),
       ),
     );
-    this.members = new UnwatchedMembers(host, this.objects);
     this.storedCallbacks = new StoredCallbacks(host, this);
     this.givenObjects = new GivenObjects(host, this, this.storedCallbacks);
   }
@@ -118,9 +116,10 @@ export class Escapes {
   }
 
   /** Watches the contents of the promises, iterators and events, and the listeners of the emitters, in a value that a function gets. */
-  noteShown(value: unknown, name: string): void {
+  noteShown(value: unknown, origin: Origin): void {
+    const { name } = origin;
     const contents = shownContentsOf(value);
-    this.members.noteShown(contents, name);
+    watchDataMembers(contents, origin, this.objects, this.host);
     for (const each of contents.objects) {
       this.objects.watchListeners(each, name, listenerReason(name));
       if (each instanceof Event)
@@ -135,6 +134,23 @@ export class Escapes {
         : `its object comes from the ${tagOf(each)} of ${name}; return that object in an array`;
       this.objects.watch(each, reason);
     }
+  }
+
+  /** Watches a value that the test's body gets from a fake, because the body may pass it to a function. */
+  noteShownToBody(value: unknown, reason: string): void {
+    for (const each of shownContentsOf(value).objects) this.objects.watchAddedMembers(each, reason);
+  }
+
+  /** Calls a fake's getter for a function, and warns if it creates the promise that it returns. `isOperation` exempts a promise. */
+  readGetter(name: string, read: () => unknown, isOperation: (promise: unknown) => boolean): unknown {
+    this.objects.steps++;
+    const { result, startsWork } = this.host.watcher.call(read);
+    if (startsWork && tagOf(result) === "Promise" && !isOperation(result))
+      this.host.caution(
+        `Reading ${name}`,
+        "it is a getter that starts asynchronous work; make it an async method",
+      );
+    return result;
   }
 
   /** Notes a fake's data that a function gets as it is, and to which it may therefore add listeners. */

@@ -62,6 +62,10 @@ export class ReturnedCallbacks {
     return this.callbacks.has(code) || this.ofBody.has(code as Method);
   }
 
+  isReachedByFunctions(code: Method): boolean {
+    return this.referencesOf("functions").reachable.has(code);
+  }
+
   /** Notes that the body has called a fake's method with these arguments. */
   noteArguments(given: readonly unknown[]): void {
     for (const each of given.filter(isFunction)) this.ofBody.add(each);

@@ -86,6 +86,19 @@ const DISGUISES = {
       })(),
     ({ client }) => client.send(),
   ],
+  requestingGetter: [
+    (effect) => ({
+      async ping() {},
+      get send() {
+        return Promise.resolve(effect());
+      },
+    }),
+    (client) => client.send,
+  ],
+  deep: [
+    (effect) => [[[[[[[EXTENSIONS.field(Array, effect)]]]]]]],
+    (list) => list[0][0][0][0][0][0][0].send(),
+  ],
   webStream: [
     (effect) => new WritableStream({ write: () => void effect() }),
     (stream) => stream.getWriter().write("a"),
@@ -97,7 +110,7 @@ const DISGUISES = {
 };
 
 /** Returns the timeouts that the innermost call has seen, each with the number of effects at that time. */
-async function timeoutsOf(path, build, send, options) {
+async function timeoutsOf(path, build, send, options, serviceOptions = {}) {
   console.warn.mockClear();
   let [effects, seen] = [0, new Set()];
   const create = () => ({
@@ -117,8 +130,7 @@ async function timeoutsOf(path, build, send, options) {
   }
   const use = path.reduceRight((next, name) => (client) => PATHS[name][1](client, next), last);
   const expected = [await use(create().root), effects];
-  const client = external("client", create);
-  let runs = 0;
+  const client = external("client", create, serviceOptions);
   async function f() {
     await client.ping();
     return use(client.root);
@@ -126,8 +138,7 @@ async function timeoutsOf(path, build, send, options) {
   async function body(cluster) {
     effects = 0;
     const result = await tolerant(cluster);
-    // Later runs may send the call twice.
-    if (runs++ === 0) expect([result, effects]).toEqual(expected);
+    if (result !== "failed") expect([result, effects]).toEqual(expected);
     await cluster.settle();
   }
   await checkEveryFault({ f }, body, options);
@@ -135,23 +146,25 @@ async function timeoutsOf(path, build, send, options) {
 }
 
 const paths = fc.array(fc.constantFrom(...Object.keys(PATHS)), { maxLength: 2 });
-// The reference lists the fields of typed arrays as a limit.
-const extensions = fc
-  .tuple(fc.constantFrom(...TYPES), fc.constantFrom(...Object.keys(EXTENSIONS)))
-  .filter(([type, way]) => type !== Uint8Array || !/field/i.test(way));
+const extensions = fc.tuple(fc.constantFrom(...TYPES), fc.constantFrom(...Object.keys(EXTENSIONS)));
+const REMOTE = { addsRemoteMethods: true };
 const BOTH = expect.arrayContaining(["ETIMEDOUT 0", "ETIMEDOUT 1"]);
 
-test('with faults: "all", an added method gets faults before and after its effect', { timeout: 0 }, () =>
+test("with addsRemoteMethods, an added method gets faults before and after its effect", { timeout: 0 }, () =>
   fc.assert(
     fc.asyncProperty(paths, extensions, async (path, [type, way]) => {
-      const seen = await timeoutsOf(path, (effect) => EXTENSIONS[way](type, effect), plainly, {
-        faults: "all",
-      });
+      const seen = await timeoutsOf(
+        path,
+        (effect) => EXTENSIONS[way](type, effect),
+        plainly,
+        { faults: ["timeout"], runs: 16 },
+        REMOTE,
+      );
       // The getters and synchronous methods of a value that is otherwise data have no stand-ins.
       if (seen.length === 0 && path.some((step) => step === "getter" || step === "method")) expectWarning();
       else expect([seen, lacksFaults()]).toEqual([BOTH, []]);
     }),
-    { numRuns: numRuns / 4 },
+    { numRuns },
   ),
 );
 
@@ -159,10 +172,6 @@ test("otherwise, a disguised method gets either faults or a warning that names i
   const clients = fc.oneof(extensions, fc.constantFrom(...Object.keys(DISGUISES)));
   return fc.assert(
     fc.asyncProperty(paths, clients, async (path, client) => {
-      // It also lists read-only methods of objects that are not copied.
-      fc.pre(
-        client !== "readOnly" || ["connect", "pool", "batch", "callback", "option"].includes(path.at(-1)),
-      );
       const [build, send] = DISGUISES[client] ?? [
         (effect) => EXTENSIONS[client[1]](client[0], effect),
         plainly,
@@ -208,67 +217,75 @@ test("watching a class leaves its built-in base class alone", async () => {
   expect([...seen]).toEqual([Error.captureStackTrace]);
 });
 
-describe("a page of results with a method for the next page", () => {
-  const bank = external("bank", () => ({
-    charges: 0,
-    async list() {
-      // A duplicate call gets another page, so only a retry charges one page twice.
-      let charges = 0;
-      const chargeAll = async () => void (this.charges = Math.max(this.charges, ++charges));
-      return Object.assign([{ id: 1 }], { chargeAll });
-    },
-    async ping() {},
-  }));
+describe("a page of results with a method that charges", () => {
+  function program(options) {
+    const bank = external(
+      "bank",
+      () => ({
+        charges: 0,
+        async list() {
+          return Object.assign([{ id: 1 }], { chargeAll: async () => void this.charges++ });
+        },
+      }),
+      options,
+    );
+    async function f() {
+      const page = await bank.list();
+      await page.chargeAll().catch(() => page.chargeAll());
+      return [Array.isArray(page), JSON.stringify(page)];
+    }
+    async function body(cluster) {
+      await tolerant(cluster);
+      await cluster.settle();
+      if (bank.charges > 1) throw new Error("charged twice");
+    }
+    return [{ f }, body];
+  }
+
+  test("stays an array, and has its double charge found and replayed", async () => {
+    expect(await runOnce(program(REMOTE)[0], tolerant)).toEqual([true, '[{"id":1}]']);
+    const { message, replay } = await failureOf(checkEveryFault(...program(REMOTE)));
+    expect(message).toContain("timeout of bank.list().chargeAll()");
+    await expect(checkEveryFault(...program(REMOTE), { replay })).rejects.toThrow(/^charged twice/);
+  });
+
+  test("only gets a warning without the option, even with strict", async () => {
+    await checkEveryFault(...program(), { strict: true });
+    expect(warnings()).toEqual([
+      expect.stringMatching(/^A call of chargeAll.*bank\.list\(\).*addsRemoteMethods/),
+    ]);
+  });
+
+  test("rejects an option that is not a boolean", () => {
+    expect(() => program({ addsRemoteMethods: "yes" })).toThrow(/addsRemoteMethods/);
+  });
+});
+
+test.each([
+  [undefined, 1],
+  [false, 0],
+])("a local helper never fails if addsRemoteMethods is %s", async (addsRemoteMethods, count) => {
+  class Rows extends Array {
+    async toCsv() {}
+  }
+  const db = external("db", () => ({ list: async () => new Rows() }), { addsRemoteMethods });
+  let open = 0;
   async function f() {
-    const page = await bank.list();
-    await page.chargeAll().catch(() => page.chargeAll());
-    await bank.ping();
-    return [Array.isArray(page), JSON.stringify(page)];
+    const rows = await db.list();
+    open++;
+    await rows.toCsv();
+    open--;
   }
   async function body(cluster) {
     await tolerant(cluster);
     await cluster.settle();
-    if (bank.charges > 1) throw new Error("charged twice");
+    expect(open).toBe(0);
   }
-
-  test("stays an array, and has its double charge found and replayed", async () => {
-    expect(await runOnce({ f }, tolerant)).toEqual([true, '[{"id":1}]']);
-    const { message, replay } = await failureOf(checkEveryFault({ f }, body, { faults: "all" }));
-    expect(message).toMatch(/^charged twice/);
-    await expect(checkEveryFault({ f }, body, { faults: "all", replay })).rejects.toThrow(/^charged twice/);
-  });
-
-  test("is an operation only in a replay with the word v5", async () => {
-    const replayed = (replay) => checkEveryFault({ f }, body, { faults: "all", replay });
-    const { message } = await failureOf(replayed("seed 1, v5, timeout after f#1.2"));
-    expect(message).toContain("timeout of bank.list().chargeAll()");
-    expect(await replayed("seed 1, v4, timeout after f#1.2")).toMatchObject({ operations: 2 });
-  });
-
-  test('only gets a warning without faults: "all", even with strict', async () => {
-    await checkEveryFault({ f }, body, { faults: ["timeout"], strict: true });
-    expect(warnings()).toEqual([expect.stringMatching(/^A call of chargeAll.*bank\.list\(\).*"all"/)]);
-  });
-
-  test("does not count against a budget that covers all other faults", async () => {
-    const options = { faults: "all", strict: true };
-    const settled = (cluster) => tolerant(cluster).then(() => cluster.settle());
-    const without = async () => void (await bank.list());
-    const { singleFaults } = await checkEveryFault({ f: without }, settled, options);
-    const withMethod = async () => (await bank.list()).chargeAll();
-    const coverage = await checkEveryFault({ f: withMethod }, settled, {
-      ...options,
-      runs: singleFaults.total + 2,
-    });
-    expect(coverage).toMatchObject({ operations: 2, isComplete: true });
-    expect(warnings()).toEqual([expect.stringContaining("tried only")]);
-  });
+  await checkEveryFault({ f }, body, { faults: "all", strict: true });
+  expect(warnings()).toHaveLength(count);
 });
 
-describe.each([
-  { faults: "all", strict: true },
-  { faults: ["timeout"], strict: true },
-])("with %j", (options) => {
+describe.each([{}, REMOTE])("with the options %j", (serviceOptions) => {
   /** Returns the result and the number of operations of the run without faults. */
   async function outcomeOf(f) {
     const results = [];
@@ -276,64 +293,50 @@ describe.each([
       results.push(await tolerant(cluster));
       await cluster.settle();
     }
-    const { operations } = await checkEveryFault({ f }, body, options);
+    const { operations } = await checkEveryFault({ f }, body, { faults: ["timeout"], strict: true });
     return [results[0], operations];
   }
+  const service = (create) => external("db", create, serviceOptions);
 
-  test("a method that calls stand-ins keeps their operations, and gets no warning", async () => {
-    class Batch extends Array {
-      async ackAll() {
-        for (const each of this) await each.ack();
-      }
-    }
-    const queue = external("queue", () => ({
-      receive: async () => Batch.of({ async ack() {} }, { async ack() {} }),
-    }));
-    expect(await outcomeOf(async () => (await queue.receive()).ackAll())).toEqual([undefined, 3]);
-    expect(warnings()).toEqual([]);
-  });
-
-  test.each([
-    ["a variable", (mail) => [{ notify: () => mail.send() }]],
-    ["an argument", (mail) => [{ notify: async (client) => client.send() }, mail]],
-  ])("so does a method that finds another service in %s", async (_, build) => {
-    const [methods, argument] = build(external("mail", () => ({ send: async () => "sent" })));
-    const db = external("db", () => ({ query: async () => Object.assign([], methods) }));
-    expect(await outcomeOf(async () => (await db.query()).notify(argument))).toEqual(["sent", 2]);
-    expect(warnings()).toEqual([]);
-  });
-
-  test("so does a method whose key is a symbol", async () => {
-    const db = external("db", () => ({
-      async save() {},
-      async [SEND]() {
-        await this.save();
+  test("a method that calls a stand-in and also changes the fake is not silent", async () => {
+    const mail = external("mail", () => ({ async send() {} }));
+    const db = service(() => ({
+      charges: 0,
+      async query() {
+        return Object.assign([], { charge: () => mail.send().then(() => this.charges++) });
       },
     }));
-    expect(await outcomeOf(async () => db[SEND]())).toEqual([undefined, 1]);
-    expect(warnings()).toEqual([]);
+    await outcomeOf(async () => (await db.query()).charge());
+    expect(lacksFaults()).toEqual([
+      expect.stringMatching(serviceOptions === REMOTE ? /^mail\.send/ : /^A call of charge/),
+    ]);
   });
 
-  test("synchronous methods and functions in fields stay as they are", async () => {
+  test("synchronous methods, stored promises and functions in fields stay as they are", async () => {
     const decode = async () => {};
     class Rows extends Array {
       first() {
         return this[0];
       }
     }
-    const db = external("db", () => ({
-      query: async () => Object.assign(Rows.of({ id: 1 }), { parser: decode }),
+    const row = () => Object.defineProperty({}, "id", { value: () => 1 });
+    const db = service(() => ({
+      started: Promise.resolve(true),
+      get ready() {
+        return this.started;
+      },
+      query: async () => Object.assign(Rows.of(row()), { parser: decode }),
     }));
     async function f() {
       const rows = await db.query();
-      return [rows.first() === rows[0], rows instanceof Rows, rows.parser === decode];
+      return [await db.ready, rows.first().id(), rows instanceof Rows, rows.parser === decode];
     }
-    expect(await outcomeOf(f)).toEqual([[true, true, true], 1]);
+    expect(await outcomeOf(f)).toEqual([[true, 1, true, true], 1]);
     expect(warnings()).toEqual([]);
   });
 
   test("a function's own object and class keep running in that function", async () => {
-    const registry = external("registry", () => ({ echo: async (value) => value }));
+    const registry = service(() => ({ echo: async (value) => value }));
     async function f({ sleep }) {
       class Job extends EventTarget {
         async run() {
@@ -348,6 +351,17 @@ describe.each([
     expect(warnings()).toEqual([]);
   });
 
+  test("a class that both a function and a result name gets no warning", async () => {
+    class Order {
+      async total() {
+        return 1;
+      }
+    }
+    const db = service(() => ({ describe: async () => ({ type: Order }) }));
+    expect(await outcomeOf(() => db.describe().then(() => new Order().total()))).toEqual([1, 1]);
+    expect(warnings()).toEqual([]);
+  });
+
   test("a function can await the event that follows a socket's method", async () => {
     class Socket extends EventTarget {
       async send(data) {
@@ -355,18 +369,14 @@ describe.each([
       }
     }
     const { send } = Socket.prototype;
-    const server = external("server", () => ({ connect: async () => new Socket() }));
+    const server = service(() => ({ connect: async () => new Socket() }));
     async function f() {
       const socket = await server.connect();
       const [[{ data }]] = await Promise.all([once(socket, "message"), socket.send("hello")]);
       return data;
     }
-    await checkEveryFault(
-      { f },
-      async (cluster) => expect(["hello", "failed"]).toContain(await tolerant(cluster)),
-      {
-        faults: options.faults,
-      },
+    await checkEveryFault({ f }, async (cluster) =>
+      expect(["hello", "failed"]).toContain(await tolerant(cluster)),
     );
     expect(Socket.prototype.send).toBe(send);
   });
