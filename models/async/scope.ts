@@ -110,7 +110,7 @@ export class Scope {
   hasResumedOther = false;
   /** Whether the code has returned without awaiting one of its operations. */
   hasLeftOperation = false;
-  /** Set by `noteUncaught`. */
+  /** The first bug, such as a `TypeError`, inside an `AggregateError` that the code did not catch. */
   hiddenBug: unknown;
   /** Rejects the promise of each open operation. */
   private readonly rejections = new Set<(error: Error) => void>();

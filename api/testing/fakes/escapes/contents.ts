@@ -71,10 +71,13 @@ export function namedMembersOf(value: object): Member[] {
   // Listing the keys of a buffer creates a string for each byte, whereas `inspect` can show only its other fields.
   if (ArrayBuffer.isView(value) && !inspect(value, ONLY_FIELDS).includes(":")) return [];
   const keys = Reflect.ownKeys(value);
-  // The indices of an array come before its first other key, which is always `length`.
-  return keys
-    .slice(Array.isArray(value) ? keys.lastIndexOf("length") + 1 : 0)
-    .map((key) => memberOf(value, key));
+  // The indices come first. In an array, `length` follows them.
+  const start = Array.isArray(value)
+    ? keys.lastIndexOf("length") + 1
+    : types.isTypedArray(value)
+      ? value.length
+      : 0;
+  return keys.slice(start).map((key) => memberOf(value, key));
 }
 
 /** Copies a buffer that has methods in its fields, which an ordinary copy would lose. Returns undefined for any other value. */

@@ -18,7 +18,7 @@ import type { EscapedObjects } from "./escaped-objects.ts";
 
 export interface Host {
   readonly borrowed: BorrowedMethods;
-  /** Tells which values the functions can reach through their own variables and imports. */
+  /** A class that a function imports or declares itself is its own code, even if a result also refers to that class. */
   readonly returned: { isReachedByFunctions(value: Method): boolean };
   caution(subject: string, reason: string): void;
 }

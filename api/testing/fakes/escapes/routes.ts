@@ -141,7 +141,7 @@ export class Escapes {
     for (const each of shownContentsOf(value).objects) this.objects.watchAddedMembers(each, reason);
   }
 
-  /** Calls a fake's getter for a function, and warns if it creates the promise that it returns. `isOperation` exempts a promise. */
+  /** Calls a fake's getter for a function. Warns if the getter starts work and returns a promise, unless awaiting that is an operation. */
   readGetter(name: string, read: () => unknown, isOperation: (promise: unknown) => boolean): unknown {
     this.objects.steps++;
     const { result, startsWork } = this.host.watcher.call(read);
