@@ -44,7 +44,7 @@ interface Exposed {
   readonly name: string;
   readonly method: Method;
   readonly frameName: string;
-  /** The end of the warning about a call. */
+  /** Completes the warning "NAME(...) gets no faults, because ...". */
   readonly reason: string;
   /** The inspector is slow, so it is asked only after a frame has had the method's name. */
   isRunning?: FrameTest;

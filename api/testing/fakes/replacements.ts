@@ -8,7 +8,7 @@ const replaced = new WeakMap<Method, Method>();
 export const unreplaced = (method: Method): Method =>
   replaced.has(method) ? unreplaced(replaced.get(method)!) : method;
 
-/** Whether a member is, or wraps, a replacement of a certain kind. */
+/** A method can have several layers of wrappers. Returns whether `isOfKind` holds for any layer. */
 export const isReplacedBy = (member: Method, isOfKind: (replacement: Method) => boolean): boolean =>
   isOfKind(member) || (replaced.has(member) && isReplacedBy(replaced.get(member)!, isOfKind));
 

@@ -18,7 +18,7 @@ import {
   tagOf,
 } from "../shapes.ts";
 
-/** The levels of arguments that are searched. */
+/** `objectsIn` searches this many levels of nested objects. */
 const DEPTH = 5;
 
 type IsOpen = (each: object) => boolean;
@@ -71,7 +71,7 @@ export function namedMembersOf(value: object): Member[] {
   // Listing the keys of a buffer creates a string for each byte, whereas `inspect` can show only its other fields.
   if (ArrayBuffer.isView(value) && !inspect(value, ONLY_FIELDS).includes(":")) return [];
   const keys = Reflect.ownKeys(value);
-  // The indices come first. In an array, `length` follows them.
+  // `ownKeys` lists the indices first, then the `length` of an array, and then the other keys.
   const start = Array.isArray(value)
     ? keys.lastIndexOf("length") + 1
     : types.isTypedArray(value)
@@ -99,7 +99,7 @@ function isOrdinary(value: object): boolean {
   return prototype === Object.prototype && !(Symbol.toStringTag in value);
 }
 
-/** Lists the methods and the fields with objects that code has added to a built-in object. Promises and streams have rules of their own. */
+/** Lists the methods and object-valued fields that code has added to a built-in object, unless it is a promise or a stream. */
 export function addedMembersOf(value: object): Member[] {
   if (isOrdinary(value)) return [];
   if (!isBuiltIn(value) || isFunction(value) || tagOf(value) === "Promise" || isStream(value)) return [];

@@ -26,7 +26,7 @@ export interface Host {
 /** The result or the property in which a function has got a value. */
 export interface Origin extends Pick<ExternalOptions, "addsRemoteMethods"> {
   readonly name: string;
-  /** It is undefined if the value comes from a getter or a synchronous method of data, to which no option of `external` applies. */
+  /** The name given to `external`. It is undefined if code has got the value from an object without a stand-in. */
   readonly service?: string;
 }
 
