@@ -12,6 +12,7 @@ import { expectOptions } from "./options.ts";
 import { type Body, type Run, runBody } from "./run.ts";
 import { runDoubts } from "./run-doubts.ts";
 import { parseSchedule, type Schedule } from "./schedule.ts";
+import { withShortenedFault } from "./shortened-fault.ts";
 import { hasFailed, shrunk } from "./shrink.ts";
 import type { Cluster, Coverage, SearchOptions, TestFunctions, TestOptions } from "./types.ts";
 import { watchedRun } from "./watched-run.ts";
@@ -111,7 +112,7 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
   const hasSeveralCalls = new Set(operations.map(({ method, call }) => `${method} ${call}`)).size > 1;
   async function attempt(schedule: Schedule): Promise<Run> {
     counts.runs++;
-    const result = await judgedByWaiting(await run(schedule), run);
+    const result = await judgedByWaiting(await withShortenedFault(await run(schedule), run), run);
     doubtOnce(result);
     if (!hasFailed(result)) return result;
     const smallest = await shrunk(result, run, hasSeveralCalls);

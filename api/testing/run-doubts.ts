@@ -4,6 +4,7 @@ import type { TestDeployment } from "./deployment.ts";
 import { reportDoubt, reportWarning } from "./doubts.ts";
 import { replayOf } from "./failure.ts";
 import type { Run } from "./run.ts";
+import { hasFailed } from "./shrink.ts";
 
 const DOUBTS = {
   early:
@@ -16,6 +17,9 @@ const DOUBTS = {
 
 const PASSED_EARLY =
   "The body passed before a long fault or a late request had taken effect, so it did not check that effect. Call cluster.settle() before you check the data.";
+
+const SHORTENED =
+  "Code kept polling during a long stall, pause or outage or a late restart, so the search shortened that fault, and has not tested deadlines of up to an hour. Poll less often, or limit stalls with the option stall.";
 
 /** Returns a function that takes each run, and reports each doubt once. */
 export function runDoubts(deployment: TestDeployment): (run: Run) => void {
@@ -34,6 +38,8 @@ export function runDoubts(deployment: TestDeployment): (run: Run) => void {
     if (kind !== undefined) once(reportDoubt, DOUBTS[kind], true);
     // A body that checks only the replies of its calls is right not to wait, so this is never an error.
     if (run.passedEarly) once((text) => console.warn(text), PASSED_EARLY, true);
+    // A correct lease may need its fast heartbeat, and a shortened run has a verdict, so this is never an error either.
+    if (run.isShortened && !hasFailed(run)) once((text) => console.warn(text), SHORTENED, true);
     for (const warning of [...(run.wrapperWarnings ?? []), ...run.cautions])
       once((text) => console.warn(text), warning, false);
     for (const warning of run.unfoundedWarnings) reported.add(warning);

@@ -50,6 +50,10 @@ export interface Run extends RunWithWrappers {
   readonly mayVary: boolean;
   /** Its events, and the times that its body has waited. */
   readonly work: number;
+  /** If the run was abandoned, the time for which its long fault would have continued. */
+  readonly faultLeftNanos?: Nanos;
+  /** Whether the run replaces an abandoned one, and has a shorter fault. See `withShortenedFault`. */
+  readonly isShortened?: boolean;
   /**
    * Why an error with a long fault proves nothing: the body did not wait for the fault's end, the run never idled, or the
    * wait alone causes the error.
@@ -308,7 +312,7 @@ function attempt(
   };
 }
 
-type Ending = Pick<Run, "outcome" | "work" | "inconclusive" | "passedEarly">;
+type Ending = Pick<Run, "outcome" | "work" | "inconclusive" | "passedEarly" | "faultLeftNanos">;
 
 const failedWith = (error: unknown): Ending => ({ outcome: { error }, work: 0, inconclusive: undefined });
 
@@ -349,8 +353,11 @@ function execute(cluster: SimulatedCluster, scope: Scope, body: Body, workMax: n
       scope.isOver = true;
     },
   );
+  let idleTurns = 0;
   for (let turns = 0; ; turns++) {
     scope.nowNanos = simulation.nowNanos;
+    // The body gets a turn in each second that has an event, but such a turn costs almost nothing unless the body has code to run.
+    if (!scope.hasCallbacks && (scope.timers.nextNanos ?? Infinity) > scope.nowNanos) idleTurns++;
     services.emitters.forwardSlots();
     services.inBody(() => scope.run());
     const work = simulation.events + EVENTS_PER_TURN * turns;
@@ -365,7 +372,10 @@ function execute(cluster: SimulatedCluster, scope: Scope, body: Body, workMax: n
       const passedEarly = isEarly || (has("late") && simulation.nowNanos < cluster.faults.consistentNanos);
       return { outcome: end, work, inconclusive: undefined, passedEarly };
     }
-    if (isInLongFault && work > workMax) return { outcome: { value: undefined }, work, inconclusive: "busy" };
+    if (isInLongFault && work - EVENTS_PER_TURN * idleTurns > workMax) {
+      const faultLeftNanos = cluster.faults.longEndNanos - simulation.nowNanos;
+      return { outcome: { value: undefined }, work, inconclusive: "busy", faultLeftNanos };
+    }
     // The body may wait for a fake, whose lock a rollback or a late commit is about to release.
     const { awaitedNanos } = services;
     const nextNanos = scope.timers.nextNanos ?? (awaitedNanos === undefined ? undefined : awaitedNanos + 1);
