@@ -28,11 +28,11 @@ import { isProxy } from "../../../sim/structures/plain-data.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { PendingOperation } from "./call-order.ts";
 import { isDeclared } from "./connections.ts";
-import { FilledArguments, type Sent } from "./filled-arguments.ts";
+import { FilledArguments, type Sent } from "./copies/filled-arguments.ts";
+import { isAllPrivate, isDelegating, keepPrivateState } from "./copies/private-state.ts";
 import type { Passer } from "./identity/callbacks.ts";
 import { handlingOf, mayWait, sourceOf } from "./identity/method-source.ts";
 import type { CallbackStyle } from "./node-callbacks.ts";
-import { isAllPrivate, isDelegating, keepPrivateState } from "./private-state.ts";
 import { ONE_WAY_NANOS, type Services } from "./services.ts";
 import {
   isAsync,

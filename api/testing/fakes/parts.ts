@@ -2,6 +2,7 @@
 
 import { runningActivation } from "../../../models/async/activation.ts";
 import { runningScope } from "../../../models/async/scope.ts";
+import type { Snapshot } from "./copies/snapshot.ts";
 import { usesRelays } from "./events/listeners.ts";
 import { PROMISES, STREAMS } from "./events/remedies.ts";
 import type { Callee } from "./operation.ts";
@@ -18,7 +19,6 @@ import {
   partsIn,
   tagOf,
 } from "./shapes.ts";
-import type { Snapshot } from "./snapshot.ts";
 
 /** A fake, or one of its methods or groups of methods. Code may keep its stand-in from one run to the next. */
 export interface Part

@@ -10,6 +10,8 @@ import { userCodeError } from "../../../models/system/user-code/user-code-error.
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { CLASS_KEYS, exposeBetweenRuns, mayBorrow } from "./borrowed-methods.ts";
 import { asConnection, beginsTransaction } from "./connections.ts";
+import { isAllPrivate, keepPrivateState } from "./copies/private-state.ts";
+import { type Snapshot, snapshotOf } from "./copies/snapshot.ts";
 import { bufferWithMethods } from "./escapes/contents.ts";
 import { unwrapped } from "./escapes/escaped-objects.ts";
 import { type Giver, withObjectRelays, withRelays, withRemedy } from "./events/listeners.ts";
@@ -36,7 +38,6 @@ import {
   watched,
   watchedForBody,
 } from "./parts.ts";
-import { isAllPrivate, keepPrivateState } from "./private-state.ts";
 import type { AnyFunction } from "./running-code.ts";
 import {
   currentServices,
@@ -70,7 +71,6 @@ import {
   recordedBy,
   tagOf,
 } from "./shapes.ts";
-import { type Snapshot, snapshotOf } from "./snapshot.ts";
 import { asStored, storeMember } from "./stored-values.ts";
 import { beforeListing, beforeReading, beforeWriting, callingSynchronously } from "./synchronous-uses.ts";
 import { viewOf } from "./views.ts";

@@ -4,11 +4,11 @@
  */
 
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
-import type { Sent } from "../filled-arguments.ts";
+import type { Sent } from "../copies/filled-arguments.ts";
+import { delegateOf } from "../copies/private-state.ts";
 import type { Destination } from "../identity/callbacks.ts";
 import { callsParameter, handlingOf } from "../identity/method-source.ts";
 import { hasErrorParameter } from "../node-callbacks.ts";
-import { delegateOf } from "../private-state.ts";
 import {
   childrenOf,
   fieldsOf,

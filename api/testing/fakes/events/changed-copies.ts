@@ -1,8 +1,8 @@
 /** Copies a function's list, map or options, so that a fake can get relays in place of the listeners. */
 
 import { hasHiddenState } from "../../../../models/system/isolation/detached-copy.ts";
+import { delegate, statefulKeysOf } from "../copies/private-state.ts";
 import { sourceOf } from "../identity/method-source.ts";
-import { delegate, statefulKeysOf } from "../private-state.ts";
 import { unreplaced } from "../replacements.ts";
 import { addedMethodsOf, type Collection, isCollection, isFunction } from "../shapes.ts";
 

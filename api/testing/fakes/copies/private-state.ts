@@ -3,10 +3,10 @@
  * such fields therefore run on the original.
  */
 
-import { isProxy } from "../../../sim/structures/plain-data.ts";
-import { sourceOf } from "./identity/method-source.ts";
-import { unreplaced } from "./replacements.ts";
-import { isFunction, isObject, type Method, membersOf, tagOf } from "./shapes.ts";
+import { isProxy } from "../../../../sim/structures/plain-data.ts";
+import { sourceOf } from "../identity/method-source.ts";
+import { unreplaced } from "../replacements.ts";
+import { isFunction, isObject, type Method, membersOf, tagOf } from "../shapes.ts";
 
 /** Matches `states.get(this)`, and the helpers of TypeScript, Babel, SWC and esbuild. */
 const STATE_LOOKUP =

@@ -4,8 +4,8 @@
  * come back only after a run has failed without them. Either guess can hide a bug, so the test gets a warning.
  */
 
-import type { ExternalTarget } from "../../../models/functions/test-requests.ts";
-import type { TestDeployment } from "../deployment.ts";
+import type { ExternalTarget } from "../../../../models/functions/test-requests.ts";
+import type { TestDeployment } from "../../deployment.ts";
 import type { FilledArguments } from "./filled-arguments.ts";
 
 /** The entry of `learnt` with which functions see the changes. */

@@ -5,15 +5,15 @@
  */
 
 import { createHook } from "node:async_hooks";
-import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts";
+import { detachedCopy } from "../../../../models/system/isolation/detached-copy.ts";
 import {
   captureSite,
   isOfLibrary,
   outsideFilesOf,
   type Site,
-} from "../../../models/system/user-code/source-line.ts";
+} from "../../../../models/system/user-code/source-line.ts";
+import { implementationOf, isObject, type Method } from "../shapes.ts";
 import { type Change, type Comparison, comparisonOf, type Translate, type Undo } from "./object-changes.ts";
-import { implementationOf, isObject, type Method } from "./shapes.ts";
 
 /** The stack must reach from a library's first promise to the method that the function has called. */
 const FRAMES = 50;

@@ -1,10 +1,10 @@
 /** The data of a row or a message that a function got in a list. Its methods act on the fake, but its fields are copies. */
 
 import { isDeepStrictEqual } from "node:util";
-import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts";
-import { isTemporal } from "../../../sim/structures/temporal.ts";
-import { bufferWithMethods } from "./escapes/contents.ts";
-import { dataOf, tagOf } from "./shapes.ts";
+import { detachedCopy } from "../../../../models/system/isolation/detached-copy.ts";
+import { isTemporal } from "../../../../sim/structures/temporal.ts";
+import { bufferWithMethods } from "../escapes/contents.ts";
+import { dataOf, tagOf } from "../shapes.ts";
 
 export interface Snapshot {
   readonly fields: Map<PropertyKey, unknown>;
