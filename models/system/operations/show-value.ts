@@ -1,5 +1,6 @@
 /** Shows a user's value on one line, as source code would write it. */
 
+import { dataKindOf } from "../../../sim/structures/plain-data.ts";
 import { temporalText } from "../../../sim/structures/temporal.ts";
 import { readableEntriesOf } from "../user-code/readable-fields.ts";
 import { oneLine, USER_CODE_ERROR } from "../user-code/user-code-error.ts";
@@ -41,6 +42,11 @@ function shown(value: unknown, place: Place): string {
   if (Array.isArray(value)) return `[${listed(value, part)}]`;
   if (value instanceof Map || value instanceof Set)
     return `${value.constructor.name}([${listed([...value], part)}])`;
+  if (dataKindOf(value) === "typedArray") {
+    // Listing all the bytes of an upload would take longer than the rest of the run.
+    const first = Array.prototype.slice.call(value, 0, ITEMS_MAX + 1);
+    return `${value.constructor.name}([${listed(first, part)}])`;
+  }
   const fields = readableEntriesOf(value).filter(([, each]) => each !== undefined);
   // A handle, such as a transaction, has no data to show.
   if (typeof fields[0]?.[1] === "function") return "ok";
