@@ -13,7 +13,6 @@ import {
   type ExternalRequest,
   type ExternalTarget,
 } from "../../../models/functions/test-requests.ts";
-import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts";
 import { showData } from "../../../models/system/operations/show-value.ts";
 import {
   type Outcome,
@@ -28,8 +27,9 @@ import { isProxy } from "../../../sim/structures/plain-data.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { PendingOperation } from "./call-order.ts";
 import { isDeclared } from "./connections.ts";
+import { clientCopy } from "./copies/client-copy.ts";
 import { FilledArguments, type Sent } from "./copies/filled-arguments.ts";
-import { isAllPrivate, isDelegating, keepPrivateState } from "./copies/private-state.ts";
+import { isAllPrivate, isDelegating } from "./copies/private-state.ts";
 import type { Passer } from "./identity/callbacks.ts";
 import { handlingOf, mayWait, sourceOf } from "./identity/method-source.ts";
 import type { CallbackStyle } from "./node-callbacks.ts";
@@ -368,23 +368,20 @@ export class Operation implements Passer {
 
   /** Copies a value for the fake. A part that cannot be copied, such as a signal, is shared. */
   private sent<Value>(value: Value, pass?: (callback: Method) => Method): Sent & { copy: Value } {
-    let copies: Sent["copies"] = new Map();
     const others = new Map<unknown, unknown>();
     function share(part: unknown): void {
       others.set(part, part);
       leaveToFake(part);
     }
-    const copy = detachedCopy(value, share, (part, made) => {
-      copies = made;
+    const replace = (part: object): unknown => {
       const isCallback = isFunction(part) && !isClass(part) && !isDelegating(part);
       const other =
         this.callee.originalOf(part) ??
         (isOpenStream(part) || isAllPrivate(part) ? part : isCallback ? pass?.(part) : undefined);
       if (other !== undefined) others.set(part, other);
       return other;
-    });
-    keepPrivateState(copies);
-    return { copy, copies, others };
+    };
+    return { ...clientCopy(value, replace, share), others };
   }
 
   private passed(argument: Method, given: unknown[]): Method {

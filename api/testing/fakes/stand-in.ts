@@ -3,16 +3,15 @@
 import { inspect, promisify } from "node:util";
 import { runningActivation } from "../../../models/async/activation.ts";
 import { runningScope } from "../../../models/async/scope.ts";
-import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts";
 import { handles } from "../../../models/system/operations/show-value.ts";
 import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { CLASS_KEYS, exposeBetweenRuns, mayBorrow } from "./borrowed-methods.ts";
 import { asConnection, beginsTransaction } from "./connections.ts";
-import { isAllPrivate, keepPrivateState } from "./copies/private-state.ts";
+import { clientCopy } from "./copies/client-copy.ts";
+import { isAllPrivate } from "./copies/private-state.ts";
 import { type Snapshot, snapshotOf } from "./copies/snapshot.ts";
-import { bufferWithMethods } from "./escapes/contents.ts";
 import { unwrapped } from "./escapes/escaped-objects.ts";
 import { type Giver, withObjectRelays, withRelays, withRemedy } from "./events/listeners.ts";
 import type { ObjectRemedy } from "./events/object-remedies.ts";
@@ -291,10 +290,8 @@ function received(part: Part, value: unknown, services: Services): unknown {
     return services.returned.shown(value, part) ?? standIn(partFor(value, part.isIndirect));
   // A function in a field is a method, and is watched with its object.
   const standalone = new Set([value]);
-  const afterCopying: (() => void)[] = [];
-  let made: ReadonlyMap<unknown, unknown> = new Map();
-  function replace(each: object, copies: ReadonlyMap<unknown, unknown>): unknown {
-    made = copies;
+  const emitters: object[] = [];
+  function replace(each: object): unknown {
     if (!parts.has(each) && isAwaitedStream(each, services)) return standIn(partFor(each, true));
     if (isStream(each)) services.noteStream(part.name, each);
     if (isStream(each) || parts.has(each)) return each;
@@ -310,15 +307,8 @@ function received(part: Part, value: unknown, services: Services): unknown {
     const stays = isFunction(each)
       ? standalone.has(each) && !isClass(each)
       : !isBuiltIn(each) && isHandle(part, each, services);
-    if (!stays && isEmitter(each))
-      afterCopying.push(() => {
-        const copy = copies.get(each);
-        if (!isObject(copy) || copy === each) return;
-        if (holdsListeners(each)) services.emitters.link(copy, each, standIn(partFor(each, true)));
-        else services.emitters.watch(copy, part.name);
-        services.emitters.linkSlots(copy, each, part.name);
-      });
-    if (!stays || !services.usesV3()) return isAllPrivate(each) ? each : bufferWithMethods(each);
+    if (!stays && isEmitter(each)) emitters.push(each);
+    if (!stays || !services.usesV3()) return isAllPrivate(each) ? each : undefined;
     const handle = partFor(each, true);
     if (handle.isOrdered || isFunction(each)) return standIn(handle);
     const { fields, flush } = snapshotOf(each);
@@ -326,10 +316,15 @@ function received(part: Part, value: unknown, services: Services): unknown {
     const noteUse = services.clients.has(each) ? () => services.watcher.noteClient() : undefined;
     return standIn({ ...handle, flush, noteUse }, false, fields);
   }
-  const copied = detachedCopy(value, () => {}, replace);
-  keepPrivateState(made);
+  const { copy: copied, copies } = clientCopy(value, replace);
   const result = watched(part, copied, services);
-  for (const step of afterCopying) step();
+  for (const emitter of emitters) {
+    const copy = copies.get(emitter);
+    if (!isObject(copy) || copy === emitter) continue;
+    if (holdsListeners(emitter)) services.emitters.link(copy, emitter, standIn(partFor(emitter, true)));
+    else services.emitters.watch(copy, part.name);
+    services.emitters.linkSlots(copy, emitter, part.name);
+  }
   noteShown(part, result, services);
   return result;
 }

@@ -13,17 +13,17 @@ import { readableValuesOf } from "../user-code/readable-fields.ts";
 
 /**
  * Returns a copy that behaves like the value. `onShared` receives each part that could not be copied. `replace` may return
- * another value for a part, and also gets the map that will hold the copy of each part.
+ * another value for a part, and also gets the copier, which records the copy of each part.
  */
 export const detachedCopy = <T>(
   value: T,
   onShared: (part: unknown) => void,
-  replace?: (part: object, copies: Copier["copies"]) => unknown,
+  replace?: (part: object, copier: Copier) => unknown,
 ): T =>
   copyWith(value, {
     isExact: true,
     substitute(part, kind, copier) {
-      const replaced = typeof part === "symbol" ? undefined : replace?.(part, copier.copies);
+      const replaced = typeof part === "symbol" ? undefined : replace?.(part, copier);
       if (replaced !== undefined) return replaced;
       if (isConstant(part, kind)) return part;
       if (flawOf(part, kind) === undefined) return undefined;

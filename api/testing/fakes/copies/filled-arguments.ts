@@ -5,7 +5,6 @@
  */
 
 import { createHook } from "node:async_hooks";
-import { detachedCopy } from "../../../../models/system/isolation/detached-copy.ts";
 import {
   captureSite,
   isOfLibrary,
@@ -13,6 +12,7 @@ import {
   type Site,
 } from "../../../../models/system/user-code/source-line.ts";
 import { implementationOf, isObject, type Method } from "../shapes.ts";
+import { type Copies, clientCopy } from "./client-copy.ts";
 import { type Change, type Comparison, comparisonOf, type Translate, type Undo } from "./object-changes.ts";
 
 /** The stack must reach from a library's first promise to the method that the function has called. */
@@ -20,8 +20,6 @@ const FRAMES = 50;
 
 /** A method may invoke a callback for each element of its argument, so the comparisons before callbacks stop at this many objects. */
 const EARLY_OBJECTS_MAX = 10_000;
-
-type Copies = ReadonlyMap<unknown, unknown>;
 
 /** For each object in the arguments, the object that the fake gets. */
 export interface Sent {
@@ -142,19 +140,15 @@ export class FilledArguments {
    */
   private readonly translate: Translate = (value, isHidden) => {
     let isData = true;
-    let made: Copies = new Map();
-    const translated = detachedCopy(
+    const { copy: translated, copies } = clientCopy(
       value,
+      (part) => this.originals.get(part) ?? (isData ? undefined : part),
       () => (isData = false),
-      (part, copies) => {
-        made = copies;
-        return this.originals.get(part) ?? (isData ? undefined : part);
-      },
     );
     if (!isData && (isHidden || !this.isDeclared)) return [];
     if (!isData) return [this.originals.set(value, this.client.received(value, false)).get(value)];
     // A new object that the library has stored in two places is one object for the caller too.
-    for (const [part, copy] of made) this.link(part, copy);
+    for (const [part, copy] of copies) this.link(part, copy);
     return [translated];
   };
 }

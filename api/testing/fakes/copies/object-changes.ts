@@ -1,6 +1,7 @@
 /** Finds the changes of one copied object, and makes them in its original. The original keeps its own changes of other parts. */
 
 import { types } from "node:util";
+import { namedKeysOf } from "./named-members.ts";
 
 export type Undo = () => void;
 
@@ -18,8 +19,9 @@ type Entries = ReadonlyMap<unknown, unknown>;
 type Collection = Map<unknown, unknown> | Set<unknown>;
 
 export function comparisonOf(copy: object, original: object): Comparison {
-  if (ArrayBuffer.isView(copy) || types.isArrayBuffer(copy)) return comparingBytes(copy, original as Bytes);
   const comparisons = [comparingFields(copy, original)];
+  if (ArrayBuffer.isView(copy) || types.isArrayBuffer(copy))
+    comparisons.push(comparingBytes(copy, original as Bytes));
   if (types.isMap(copy) || types.isSet(copy))
     comparisons.push(comparingEntries(copy, original as Collection));
   if (types.isDate(copy)) comparisons.push(comparingTimes(copy, original as Date));
@@ -62,7 +64,7 @@ function comparingTimes(copy: Date, original: Date): Comparison {
 
 const fieldsOf = (value: object): ReadonlyMap<PropertyKey, PropertyDescriptor> =>
   new Map(
-    Reflect.ownKeys(value).flatMap((key) => {
+    (Array.isArray(value) ? Reflect.ownKeys(value) : namedKeysOf(value)).flatMap((key) => {
       const field = Reflect.getOwnPropertyDescriptor(value, key)!;
       return "value" in field ? [[key, field]] : [];
     }),

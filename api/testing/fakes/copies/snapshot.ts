@@ -1,10 +1,9 @@
 /** The data of a row or a message that a function got in a list. Its methods act on the fake, but its fields are copies. */
 
 import { isDeepStrictEqual } from "node:util";
-import { detachedCopy } from "../../../../models/system/isolation/detached-copy.ts";
 import { isTemporal } from "../../../../sim/structures/temporal.ts";
-import { bufferWithMethods } from "../escapes/contents.ts";
 import { dataOf, tagOf } from "../shapes.ts";
+import { clientCopy } from "./client-copy.ts";
 
 export interface Snapshot {
   readonly fields: Map<PropertyKey, unknown>;
@@ -16,7 +15,7 @@ export interface Snapshot {
 function sharedPartsOf(value: unknown): unknown[] {
   const parts: unknown[] = [];
   const add = (part: unknown): void => void parts.push(part);
-  detachedCopy(value, add, (part) => (isTemporal(part) ? add(part) : undefined));
+  clientCopy(value, (part) => (isTemporal(part) ? add(part) : undefined), add);
   return parts;
 }
 
@@ -29,8 +28,7 @@ function isUnchanged(value: unknown, before: unknown): boolean {
 
 export function snapshotOf(row: object): Snapshot {
   const data = dataOf(row).filter(({ writable, value }) => writable && tagOf(value) !== "Promise");
-  const copy = (): Snapshot["fields"] =>
-    new Map(data.map(({ key, value }) => [key, detachedCopy(value, () => {}, bufferWithMethods)]));
+  const copy = (): Snapshot["fields"] => new Map(data.map(({ key, value }) => [key, clientCopy(value).copy]));
   const [fields, unchanged] = [copy(), copy()];
   return {
     fields,

@@ -1,7 +1,7 @@
 /** Lists the objects and methods inside a value that a function and a fake exchange. */
 
-import { inspect, types } from "node:util";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
+import { namedMembersOf } from "../copies/named-members.ts";
 import { unreplaced } from "../replacements.ts";
 import {
   addedMethodsOf,
@@ -14,7 +14,6 @@ import {
   isStream,
   type Member,
   type Method,
-  memberOf,
   tagOf,
 } from "../shapes.ts";
 
@@ -64,33 +63,6 @@ export function shownContentsOf(value: unknown): Contents {
   return { objects, functions: new Set(functions) };
 }
 
-const ONLY_FIELDS = { maxArrayLength: 0, depth: 0, customInspect: false, colors: false };
-
-/** Lists the own members of an object, without the elements of a list. */
-export function namedMembersOf(value: object): Member[] {
-  // Listing the keys of a buffer creates a string for each byte, whereas `inspect` can show only its other fields.
-  if (ArrayBuffer.isView(value) && !inspect(value, ONLY_FIELDS).includes(":")) return [];
-  const keys = Reflect.ownKeys(value);
-  // `ownKeys` lists the indices first, then the `length` of an array, and then the other keys.
-  const start = Array.isArray(value)
-    ? keys.lastIndexOf("length") + 1
-    : types.isTypedArray(value)
-      ? value.length
-      : 0;
-  return keys.slice(start).map((key) => memberOf(value, key));
-}
-
-/** Copies a buffer that has methods in its fields, which an ordinary copy would lose. Returns undefined for any other value. */
-export function bufferWithMethods(value: object): object | undefined {
-  const methods = types.isTypedArray(value)
-    ? namedMembersOf(value).filter((each) => isFunction(each.value))
-    : [];
-  if (methods.length === 0) return undefined;
-  const copy = Uint8Array.prototype.slice.call(value);
-  for (const { key, value: method } of methods) Reflect.set(copy, key, method);
-  return copy;
-}
-
 /** Rules out most of the objects in a large result quickly. */
 function isOrdinary(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
@@ -105,9 +77,6 @@ export function addedMembersOf(value: object): Member[] {
   if (!isBuiltIn(value) || isFunction(value) || tagOf(value) === "Promise" || isStream(value)) return [];
   if (!isFunction(Reflect.get(globalThis, tagOf(value)))) return [];
   const inherited = addedMethodsOf(value).filter(({ holder }) => holder !== value);
-  // If a buffer's prototype is frozen, bokisim's wrappers are hidden fields of the buffer, which `namedMembersOf` does not list.
-  const shadowed = ArrayBuffer.isView(value) ? inherited.filter(({ key }) => Object.hasOwn(value, key)) : [];
-  if (shadowed.length > 0) return [...shadowed.map(({ key }) => memberOf(value, key)), ...inherited];
   // The platform keeps its own state under symbols.
   const own = namedMembersOf(value).filter((each) => typeof each.key === "string" && isObject(each.value));
   return [...own, ...inherited];

@@ -3,6 +3,7 @@
 import { types } from "node:util";
 import type { ExternalOptions } from "../../types.ts";
 import type { BorrowedMethods } from "../borrowed-methods.ts";
+import { namedMembersOf } from "../copies/named-members.ts";
 import {
   isBuiltIn,
   isClass,
@@ -13,7 +14,7 @@ import {
   membersOf,
   tagOf,
 } from "../shapes.ts";
-import { type Contents, namedMembersOf } from "./contents.ts";
+import type { Contents } from "./contents.ts";
 import type { EscapedObjects } from "./escaped-objects.ts";
 
 export interface Host {

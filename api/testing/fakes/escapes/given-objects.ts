@@ -3,6 +3,7 @@
 import { EventEmitter } from "node:events";
 import { Stream } from "node:stream";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
+import { namedKeysOf } from "../copies/named-members.ts";
 import type { Destination } from "../identity/callbacks.ts";
 import { internalsOf } from "../identity/internals.ts";
 import { sourceOf } from "../identity/method-source.ts";
@@ -70,9 +71,8 @@ const NESTING = 2;
 
 /** Lists the objects with methods in the public fields of an instance, and in the lists and maps there. */
 function instancesIn(instance: object): object[] {
-  const fields = Object.keys(instance).flatMap((key) =>
-    key.startsWith("_") ? [] : [storedIn(instance, key)],
-  );
+  const keys = ArrayBuffer.isView(instance) ? namedKeysOf(instance).map(String) : Object.keys(instance);
+  const fields = keys.flatMap((key) => (key.startsWith("_") ? [] : [storedIn(instance, key)]));
   const isOpen = (each: unknown): each is object => isObject(each) && !isProxy(each) && !isFunction(each);
   return fields
     .filter(isOpen)

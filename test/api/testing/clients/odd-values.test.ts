@@ -80,3 +80,122 @@ test("a failure shows a message that is not a string", async () => {
   const body = () => Promise.reject(KINDS["error without a text"]());
   await expect(checkEveryFault({ f: async () => {} }, body)).rejects.toThrow(/^{ reason: "declined" }/);
 });
+
+const HOLDERS = {
+  buffer: (length) => Buffer.alloc(length, 7),
+  floats: (length) => new Float64Array(length).fill(0.5),
+  subclass: (length) => new (class Frame extends Uint8Array {})(length),
+  bytes: (length) => new ArrayBuffer(length),
+  list: (length) => Array(length).fill(1),
+  map: () => new Map([[1, 2]]),
+};
+
+/** Each has the descriptor of a field, and the code that reads that field. */
+const FIELDS = {
+  text: [() => ({ value: "a.png\n  other: 1" }), (value) => value],
+  options: [() => ({ value: { size: [1] } }), (value) => value?.size],
+  method: [
+    () => ({
+      value() {
+        return this.length;
+      },
+    }),
+    (value, holder) => value?.call(holder),
+  ],
+  getter: [() => ({ get: () => 3 }), (value) => value],
+  cycle: [(holder) => ({ value: holder }), (value, holder) => value === holder],
+};
+
+/** Each passes a value between a function and a fake, and returns what `read` has seen on the other side. */
+const CROSSINGS = {
+  argument: (db, { make }) => db.send(make()),
+  result: async (db, { read }) => read(await db.load()),
+  "twice in a result": async (db, { read }) => db.twice().then(([a, b]) => [read(a), a === b]),
+  "field of a row": async (db, { read }) => read((await db.rows())[0].value),
+  "argument of a callback": (db, { read }) => db.visit(async (value) => read(value)),
+  "result of a callback": (db, { make }) => db.ask(async () => make()),
+  async "new field of an argument"(db, { read }) {
+    const request = {};
+    await db.fill(request);
+    return read(request.value);
+  },
+  async "changed argument"(db, { blank, read }) {
+    const value = blank();
+    await db.label(value);
+    return read(value);
+  },
+};
+
+const crossings = fc
+  .record({
+    holder: keyOf(HOLDERS),
+    length: fc.constantFrom(0, 3, 101, 2000),
+    key: fc.constantFrom("name", "$meta", "content-type", "größe", "a: b", "parent", Symbol("origin")),
+    field: keyOf(FIELDS),
+    enumerable: fc.boolean(),
+    crossing: keyOf(CROSSINGS),
+  })
+  // The changes of an argument include only data.
+  .filter(
+    ({ crossing, field }) =>
+      !/(new field of an|changed) argument/.test(crossing) || !/method|getter/.test(field),
+  );
+
+test("a buffer or a collection keeps its fields between a function and a fake", { timeout: 0 }, () =>
+  fc.assert(
+    fc.asyncProperty(crossings, async ({ holder, length, key, field, enumerable, crossing }) => {
+      const [descriptorFor, show] = FIELDS[field];
+      const blank = () => HOLDERS[holder](length);
+      const label = (value) =>
+        Object.defineProperty(value, key, { ...descriptorFor(value), enumerable, configurable: true });
+      const make = () => label(blank());
+      const read = (value) => [Object.hasOwn(value, key), show(value[key], value), value.length ?? 0];
+      const create = () => ({
+        send: async (value) => read(value),
+        load: async () => make(),
+        twice: async () => Array(2).fill(make()),
+        rows: async () => [{ value: make(), async save() {} }],
+        visit: async (callback) => await callback(make()),
+        ask: async (callback) => read(await callback()),
+        fill: async (request) => void (request.value = make()),
+        label: async (value) => void label(value),
+      });
+      const perform = async (db) => JSON.stringify(await CROSSINGS[crossing](db, { blank, make, read }));
+      const [expected, db] = [await perform(create()), external("db", create, { changesArguments: true })];
+      const body = async (cluster) => expect(await cluster.call("f")).toBe(expected);
+      await checkEveryFault({ f: () => perform(db) }, body, { faults: [], runs: 2 });
+    }),
+    { seed: 1, numRuns: Number(process.env.OBJECT_RUNS ?? 300) },
+  ),
+);
+
+test("an instance that a client stores in an argument keeps its compiled private fields", async () => {
+  const amounts = new WeakMap();
+  class Money {
+    currency = "EUR";
+    constructor(amount) {
+      amounts.set(this, amount);
+    }
+    amount() {
+      return amounts.get(this);
+    }
+  }
+  const create = () => ({ price: async (order) => void (order.total = new Money(5)) });
+  const shop = external("shop", create, { changesArguments: true });
+  async function f() {
+    const order = {};
+    await shop.price(order);
+    return order.total.amount();
+  }
+  const body = async (cluster) => expect(await cluster.call("f")).toBe(5);
+  await checkEveryFault({ f }, body, { faults: [], runs: 2 });
+});
+
+test("a trace shows the first bytes of a buffer as a list", async () => {
+  const files = external("files", () => ({ put: async () => Buffer.alloc(1_000_000, 9) }));
+  const f = async () => void (await files.put(Uint8Array.of(1, 2)));
+  const body = (cluster) => cluster.call("f").then(() => expect.unreachable());
+  await expect(checkEveryFault({ f }, body)).rejects.toThrow(
+    "files.put(Uint8Array([1, 2])) -> Buffer([9, 9, ",
+  );
+});

@@ -1,0 +1,40 @@
+/** Copies a value that a function and a fake exchange. A real client runs in its caller's process, so the copy must lose nothing. */
+
+import { types } from "node:util";
+import { detachedCopy } from "../../../../models/system/isolation/detached-copy.ts";
+import type { Copier } from "../../../../sim/structures/copy.ts";
+import { namedMembersOf } from "./named-members.ts";
+import { keepPrivateState } from "./private-state.ts";
+
+/** For each object in a value, its copy. */
+export type Copies = ReadonlyMap<unknown, unknown>;
+
+/** Copies a buffer that has fields, such as the `name` of an upload. Returns undefined for any other value. */
+function bufferWithFields(value: object, copier: Copier): object | undefined {
+  const fields = types.isTypedArray(value) ? namedMembersOf(value) : [];
+  if (fields.length === 0) return undefined;
+  const copy = Uint8Array.prototype.slice.call(value);
+  copier.copies.set(value, copy);
+  for (const field of fields)
+    Reflect.defineProperty(
+      copy,
+      field.key,
+      "value" in field ? { ...field, value: copier.copy(field.value) } : field,
+    );
+  return copy;
+}
+
+/** `replace` may return another value for a part. `onShared` receives each part that could not be copied. */
+export function clientCopy<Value>(
+  value: Value,
+  replace: (part: object) => unknown = () => undefined,
+  onShared: (part: unknown) => void = () => {},
+): { readonly copy: Value; readonly copies: Copies } {
+  let copies: Copies = new Map();
+  const copy = detachedCopy(value, onShared, (part, copier) => {
+    ({ copies } = copier);
+    return replace(part) ?? bufferWithFields(part, copier);
+  });
+  keepPrivateState(copies);
+  return { copy, copies };
+}
