@@ -203,11 +203,13 @@ export interface Member extends PropertyDescriptor {
   readonly key: string | symbol;
 }
 
-export const memberOf = (holder: object, key: Member["key"]): Member => ({
-  ...Reflect.getOwnPropertyDescriptor(holder, key),
-  holder,
-  key,
-});
+export function memberOf(holder: object, key: Member["key"]): Member {
+  const member = Reflect.getOwnPropertyDescriptor(holder, key);
+  if (member === undefined || !("value" in member)) return { ...member, holder, key };
+  // This runs for each field of each row in a result, and spreading a descriptor is many times slower than listing its fields.
+  const { value, writable, enumerable, configurable } = member as Required<PropertyDescriptor>;
+  return { value, writable, enumerable, configurable, holder, key };
+}
 
 /** The versions of inherited methods that bokisim has added to objects. They must not make an emitter look like a client. */
 export const shadows: WeakSet<object> = new WeakSet();
@@ -221,8 +223,8 @@ export function membersOf(value: object): Member[] {
     holder = Object.getPrototypeOf(holder)
   )
     for (const key of holder === EventEmitter.prototype ? [] : Reflect.ownKeys(holder)) {
-      const member = Reflect.getOwnPropertyDescriptor(holder, key);
-      if (key !== "constructor" && !shadows.has(member?.value)) members.push({ ...member, holder, key });
+      const member = memberOf(holder, key);
+      if (key !== "constructor" && !shadows.has(member.value)) members.push(member);
     }
   return members;
 }
