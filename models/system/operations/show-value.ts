@@ -4,6 +4,7 @@ import { dataKindOf } from "../../../sim/structures/plain-data.ts";
 import { temporalText } from "../../../sim/structures/temporal.ts";
 import { readableEntriesOf } from "../user-code/readable-fields.ts";
 import { oneLine, USER_CODE_ERROR } from "../user-code/user-code-error.ts";
+import { summaryOf } from "./platform-summaries.ts";
 
 const DEPTH_MAX = 6;
 const ITEMS_MAX = 50;
@@ -20,7 +21,7 @@ interface Place {
 
 export const showValue = (value: unknown): string => shown(value, { path: [], showsHandles: true });
 
-/** Omits the fields of handles, such as a descriptor or the ID of a query, which a library may count across runs. */
+/** Omits what a library may vary between runs: the fields of handles, such as the ID of a query, and the contents of objects such as `Headers`. */
 export const showData = (value: unknown): string => shown(value, { path: [], showsHandles: false });
 
 function shown(value: unknown, place: Place): string {
@@ -47,6 +48,8 @@ function shown(value: unknown, place: Place): string {
     const first = Array.prototype.slice.call(value, 0, ITEMS_MAX + 1);
     return `${value.constructor.name}([${listed(first, part)}])`;
   }
+  const summary = place.showsHandles ? summaryOf(value) : undefined;
+  if (summary !== undefined) return `${summary.type}(${summary.parts.map(part).join(", ")})`;
   const fields = readableEntriesOf(value).filter(([, each]) => each !== undefined);
   // A handle, such as a transaction, has no data to show.
   if (typeof fields[0]?.[1] === "function") return "ok";

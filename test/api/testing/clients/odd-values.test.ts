@@ -1,6 +1,7 @@
 /** A value that works in plain Node.js must not fail a call because bokisim shows, copies or searches it. */
 
 import { EventEmitter } from "node:events";
+import { Readable } from "node:stream";
 import { checkEveryFault, external } from "bokisim/testing";
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
@@ -198,4 +199,38 @@ test("a trace shows the first bytes of a buffer as a list", async () => {
   await expect(checkEveryFault({ f }, body)).rejects.toThrow(
     "files.put(Uint8Array([1, 2])) -> Buffer([9, 9, ",
   );
+});
+
+test.each([
+  ['URL("https://shop.test/a")', () => new URL("https://shop.test/a")],
+  ['URLSearchParams("a=1")', () => new URLSearchParams({ a: "1" })],
+  ['Headers({ key: "1" })', () => new Headers({ key: "1" })],
+  [
+    'Request("PUT https://shop.test/", { key: "1" })',
+    () => new Request("https://shop.test", { method: "PUT", headers: { key: "1" } }),
+  ],
+  ["Response(404)", () => new Response(null, { status: 404 })],
+  ["Blob({ size: 2 })", () => new Blob(["ab"])],
+  ["Readable()", () => Readable.from([])],
+  [
+    "{ url: 1 }",
+    () => ({
+      url: 1,
+      get [Symbol.toStringTag]() {
+        return "Request";
+      },
+    }),
+  ],
+])("a trace shows an argument as %s", async (shown, make) => {
+  const api = external("api", () => ({ async send() {} }));
+  const body = (cluster) => cluster.call("f").then(() => expect.unreachable());
+  await expect(checkEveryFault({ f: () => api.send(make()) }, body)).rejects.toThrow(`api.send(${shown})`);
+});
+
+test("a counter in a header does not make two runs differ", async () => {
+  const api = external("api", () => ({ async send() {} }));
+  let requests = 0;
+  const f = () => api.send(new Headers({ "request-id": String(++requests) }));
+  await checkEveryFault({ f }, (cluster) => cluster.call("f"), { faults: [], runs: 2 });
+  expect(requests).toBe(2);
 });
