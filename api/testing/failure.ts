@@ -108,7 +108,7 @@ export function failureOf(run: Run, deployment: TestDeployment, context: Failure
     ...hints,
     run.omission,
     run.reordering,
-    ...run.hiddenValues,
+    ...run.hints,
     schedule.faults.some(({ kind }) => kind === "lag") && STALE_READ,
     run.omission === undefined &&
       schedule.faults.some(({ isLong, kind }) => isLong && kind !== "outage") &&

@@ -67,8 +67,8 @@ export interface Run extends RunWithWrappers {
   readonly lostSubscriptions: readonly string[];
   /** The warnings of `Fills`, `CallOrder` and `ContextReads`. */
   readonly guesses: readonly string[];
-  /** The warnings of `ContextReads`, which may also explain a failure. */
-  readonly hiddenValues: readonly string[];
+  /** The warnings of `ContextReads` and the hints of `TimerHints`, which may explain a failure. */
+  readonly hints: readonly string[];
   /** Describes the bugs that have failed only a call, because they were inside an `AggregateError`. */
   readonly hiddenBugs: readonly string[];
   /** Whether the run has used program order. */
@@ -237,10 +237,7 @@ function attempt(
     );
   }
   for (const [name, hasOperations] of services.hasOperations)
-    if (!hasOperations)
-      doubts.add(
-        `The functions called only synchronous methods of external("${name}", ...), which get no faults. Declare the fake's remote methods async, and await them.`,
-      );
+    if (!hasOperations) doubts.add(onlySynchronous(name, services.startersOfWork));
   // A fault has no target if, for example, it selects a running worker while none is running.
   if (faults.live.attempts.some(({ hadTarget }) => !hadTarget))
     doubts.add("A fault of cluster.inject(...) had no target when it began, so it had no effect.");
@@ -295,7 +292,10 @@ function attempt(
       guesses: [services.fills, services.order, services.contextReads].flatMap(({ warnings }) => [
         ...warnings.values(),
       ]),
-      hiddenValues: [...services.contextReads.warnings.values()],
+      hints: [
+        ...services.contextReads.warnings.values(),
+        ...services.timerHints.hintsAt(running.simulation.nowNanos, services.inherited),
+      ],
       hiddenBugs: [...new Set(scopes.flatMap(hiddenBugOf))],
       keepsOrder: services.order.isKept,
       reordering: services.order.reordering,
@@ -315,6 +315,16 @@ function attempt(
 type Ending = Pick<Run, "outcome" | "work" | "inconclusive" | "passedEarly" | "faultLeftNanos">;
 
 const failedWith = (error: unknown): Ending => ({ outcome: { error }, work: 0, inconclusive: undefined });
+
+/** With `strict`, this error comes before all warnings, so it names the methods that have started work. */
+function onlySynchronous(service: string, startersOfWork: ReadonlyMap<string, string>): string {
+  const methods = [...startersOfWork].flatMap(([method, its]) => (its === service ? `${method}(...)` : []));
+  const advice =
+    methods.length === 0
+      ? "Declare the fake's remote methods async, and await them."
+      : `These start asynchronous work without returning a promise: ${methods.join(", ")}. Give the fake an async method that makes such a call and waits for its result.`;
+  return `The functions called only synchronous methods of external("${service}", ...), which get no faults. ${advice}`;
+}
 
 function hiddenBugOf({ who, hiddenBug }: Scope): string[] {
   if (!isError(hiddenBug)) return [];

@@ -296,7 +296,7 @@ export class Scope {
       this.misuse(`never awaits ${ignored.name}(...); add the missing "await"`, ignored.site);
     else if (open !== undefined)
       this.misuse(
-        `returned while ${open.name}(...) was still running; add the missing "await" to the code that calls it`,
+        `returned while ${open.name}(...) was still running; add the missing "await" to the code that calls it, or return Promise.race([result]) to abandon background work`,
         open.site,
       );
   }

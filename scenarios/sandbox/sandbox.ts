@@ -18,6 +18,7 @@ import { runCallback, watchForMistakes } from "./mistakes.ts";
 import { type AnyFunction, type Builtin, Patches } from "./patches.ts";
 import { simulateTimers, TIMER_NAMES } from "./simulated-timers.ts";
 import { CRYPTO_NAMES, simulateClocks, simulateRandomness } from "./simulated-values.ts";
+import { runLingering } from "./timer-callback.ts";
 
 const BUILTINS: readonly Builtin[] = [
   [timers, timerBindings],
@@ -44,6 +45,7 @@ export function inSandbox<Value>(code: () => Value): Promise<Value> {
       stopWatching = watchForMistakes(patches);
       useSandbox({
         run(scope, callback) {
+          runLingering(scope.nowNanos);
           inTurn(scope, () => runCallback(scope, callback));
           drainMicrotasks();
         },
@@ -57,6 +59,8 @@ export function inSandbox<Value>(code: () => Value): Promise<Value> {
       return code();
     } finally {
       useSandbox(undefined);
+      // The next run may use the same objects, and its clock starts again.
+      runLingering(Infinity);
       stopWatching?.();
       storage.disable();
       patches.restore();

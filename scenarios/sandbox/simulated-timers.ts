@@ -1,6 +1,5 @@
 /** Node's timer functions, on the virtual clock of the running scope. */
 
-import { AsyncResource } from "node:async_hooks";
 import timers from "node:timers";
 import timerPromises from "node:timers/promises";
 import { promisify } from "node:util";
@@ -8,6 +7,7 @@ import type { Scope } from "../../models/async/scope.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
 import { immediateNanos } from "./immediates.ts";
 import type { AnyFunction, Patches } from "./patches.ts";
+import { TimerCallback } from "./timer-callback.ts";
 
 /** The pending timers that code has converted to a number, as it may before it clears them. */
 const numbered = new WeakMap<Scope, SimulatedTimeout[]>();
@@ -30,10 +30,12 @@ export function useHeir(given: Heir | undefined): void {
   heir = given;
 }
 
-/** Has the methods of Node's `Timeout`. A function's process stays alive anyway, so `unref` has no effect. */
+/** Has the methods of Node's `Timeout`. A function's process stays alive anyway, so `unref` only lets some timers outlive their call. */
 export class SimulatedTimeout {
   #scope: Scope;
   readonly #nanos: Nanos;
+  readonly #repeats: boolean;
+  readonly #callback: TimerCallback;
   readonly #fire: () => void;
   readonly #heir = heir?.inherits ? heir : undefined;
   /** Removes the pending timer. */
@@ -45,14 +47,14 @@ export class SimulatedTimeout {
     if (typeof callback !== "function") throw new TypeError("the callback of a timer must be a function");
     this.#scope = scope;
     this.#nanos = nanos;
-    // As in Node, the callback sees every `AsyncLocalStorage` as it was when the timer was set.
-    const resource = new AsyncResource("SimulatedTimeout", { requireManualDestroy: true });
+    this.#repeats = repeats;
+    this.#callback = new TimerCallback(callback, this, given);
     this.#fire = () => {
       // The timer must not fire in a second loop.
       if (this.#heir !== undefined) this.#cancel();
       const fired = this.#changes;
       this.#scope.noteWakeUp();
-      resource.runInAsyncScope(callback, this, ...given);
+      this.#callback.run();
       // The callback may have cleared or refreshed the timer.
       if (repeats && this.#changes === fired) this.refresh();
     };
@@ -63,6 +65,7 @@ export class SimulatedTimeout {
     if (this.#isCleared) return this;
     this.#cancel();
     const [{ timers: own, nowNanos }, heir] = [this.#scope, this.#heir];
+    this.#callback.setDue(nowNanos + this.#nanos);
     const timer = this.#scope === heir?.scope ? undefined : own.add(nowNanos + this.#nanos, this.#fire);
     const removeInherited = heir?.add(nowNanos, this.#nanos, timer !== undefined, () => {
       this.#scope = heir.scope;
@@ -83,6 +86,7 @@ export class SimulatedTimeout {
 
   close(): this {
     this.#isCleared = true;
+    this.#callback.setDue(undefined);
     this.#cancel();
     return this;
   }
@@ -101,6 +105,7 @@ export class SimulatedTimeout {
   }
 
   unref(): this {
+    if (!this.#repeats) this.#callback.lingerIfHarmless();
     return this;
   }
 

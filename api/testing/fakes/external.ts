@@ -8,6 +8,7 @@ import { declaredConnection } from "./connections.ts";
 import { currentServices, oncePerRun } from "./services.ts";
 import { isFunction, isObject, isPromise } from "./shapes.ts";
 import { standIn } from "./stand-in.ts";
+import { createdOutsideRun } from "./timers/unused-timers.ts";
 
 /** The names that `external` has been given. @internal */
 export const serviceNames: Set<string> = new Set();
@@ -35,7 +36,7 @@ export function external<Fake extends object>(
     hasRun ||= services !== undefined;
     services?.stored.watchPromises(services.scope);
     const inRun = (): unknown => (runningActivation() ? services!.inherited.inheritFrom(create) : create());
-    const fake = services ? services.stored.inFake(inRun, undefined) : create();
+    const fake = services ? services.stored.inFake(inRun, undefined) : createdOutsideRun(create);
     if (!isObject(fake) || isPromise(fake))
       throw new TypeError(
         `the function of external("${name}", ...) must return the fake, but it returned ${isPromise(fake) ? "a promise" : showValue(fake)}`,

@@ -36,12 +36,14 @@ import { Callbacks } from "./identity/callbacks.ts";
 import type { Handling } from "./identity/method-source.ts";
 import { ReturnedCallbacks } from "./identity/returned.ts";
 import { StoredWrappers } from "./identity/stored-wrappers.ts";
-import { InheritedTimers } from "./inherited-timers.ts";
 import { Members } from "./members.ts";
 import type { CallWithCallback } from "./node-callbacks.ts";
 import type { PredictedCall } from "./overloads.ts";
 import { isConsumed, isUntouched, type Method, partsIn } from "./shapes.ts";
 import { StrayCalls } from "./stray-calls.ts";
+import { InheritedTimers } from "./timers/inherited-timers.ts";
+import { TimerHints } from "./timers/timer-hints.ts";
+import { unrefUnusedTimers } from "./timers/unused-timers.ts";
 import { Watcher } from "./watcher.ts";
 
 export const ONE_WAY_NANOS: Nanos = MILLISECOND;
@@ -95,6 +97,7 @@ export function withServices<Value>(services: Services, code: () => Value): Valu
     services.wakeUps.noteHandover(each, () => services.remedies.mayApply && services.usesV3()),
   );
   values = new WeakMap();
+  unrefUnusedTimers();
   restoreArguments();
   ({ callbacks, returned } = services);
   for (const [reference, name] of obtainedEarly) {
@@ -137,6 +140,7 @@ export class Services {
     this.strays.noteCallback(listener);
     return this.escapes?.stored(listener, to) ?? listener;
   });
+  readonly timerHints: TimerHints = new TimerHints();
   readonly members: Members = new Members();
   readonly strays: StrayCalls;
   readonly borrowed: BorrowedMethods;
@@ -173,6 +177,8 @@ export class Services {
   private readonly isBeforeV4: boolean;
   /** For each service that functions have called: whether they have called an async method. */
   readonly hasOperations: Map<string, boolean> = new Map();
+  /** The synchronous methods that have started asynchronous work, each with its service. */
+  readonly startersOfWork: Map<string, string> = new Map();
   /** The number of the fakes' methods that have begun and not ended. */
   runningMethods = 0;
   private readonly simulation: Simulation;

@@ -495,7 +495,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
   }
   if (!part.isIndirect && !hasOperations.has(service)) hasOperations.set(service, false);
   const { escapes } = services;
-  const { result, startsWork, startsOwnWork } = callingSynchronously(part, passed, () =>
+  const { result, startsWork, startsOwnWork, timers } = callingSynchronously(part, passed, () =>
     services.watcher.call(
       escapes ? () => escapes.call(name, current() as Method, owner(), given, direct) : direct,
     ),
@@ -513,6 +513,8 @@ function callMethod(part: Part, passed: unknown[]): unknown {
         : "that method does not return a plain promise",
     );
     escapes?.noteWork(warning, startsOwnWork);
+    services.startersOfWork.set(name, service);
+    services.timerHints.noteSet(name, timers);
   }
   const handle = { ...resultOf(part), current: oncePerRun(direct, result) };
   return isThenable(result)

@@ -8,6 +8,7 @@ import { createHook } from "node:async_hooks";
 import { runningActivation } from "../../../models/async/activation.ts";
 import { handles } from "../../../models/system/operations/show-value.ts";
 import { readableValuesOf } from "../../../models/system/user-code/readable-fields.ts";
+import { TimerCallback } from "../../../scenarios/sandbox/timer-callback.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { Replacements } from "./replacements.ts";
 import {
@@ -49,6 +50,8 @@ export interface WatchedCall {
   readonly startsWork: boolean;
   /** Whether the method itself has started such work. A callback that `inCallback` has run does not count. */
   readonly startsOwnWork: boolean;
+  /** The timers that the method itself has set. */
+  readonly timers: readonly TimerCallback[];
 }
 
 /** Every error has these, and none of them is asynchronous. */
@@ -175,17 +178,21 @@ export class Watcher {
   call(code: () => unknown): WatchedCall {
     this.beforeCall();
     const { isInFake, isInMethod, isWorkOfCallback } = this;
-    let [startsWork, startsOwnWork] = [false, false];
+    const started: { readonly resource: object; readonly isOwn: boolean }[] = [];
     const ignored = new Set<number>();
-    const init = (id: number, _: string, cause: number): void => {
+    const init = (id: number, _: string, cause: number, resource: object): void => {
       if (this.isIgnoring || ignored.has(cause)) ignored.add(id);
-      else [startsWork, startsOwnWork] = [true, startsOwnWork || !this.isWorkOfCallback];
+      else started.push({ resource, isOwn: !this.isWorkOfCallback });
     };
     const hook = createHook({ init }).enable();
     Object.assign(this, { isInFake: true, isInMethod: true, isWorkOfCallback: false });
     try {
       const result = code();
-      return { result, startsWork, startsOwnWork };
+      // A lingering timer only resets a variable, so it sends no request.
+      const work = started.filter(({ resource }) => !(resource instanceof TimerCallback && resource.lingers));
+      const own = work.flatMap(({ resource, isOwn }) => (isOwn ? [resource] : []));
+      const timers = own.filter((each) => each instanceof TimerCallback);
+      return { result, startsWork: work.length > 0, startsOwnWork: own.length > 0, timers };
     } finally {
       Object.assign(this, { isInFake, isInMethod, isWorkOfCallback });
       hook.disable();

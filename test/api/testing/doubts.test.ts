@@ -110,3 +110,35 @@ test("a failed expect of Jest in a function fails the test", () => {
     runOnce({ f: () => Promise.reject(new JestAssertionError("differs")) }, tolerant),
   ).rejects.toThrow("differs");
 });
+
+test("the error about synchronous methods names those that start work", async () => {
+  const pool = external("pool", () => ({ size: () => 1, acquire: () => ({ promise: Promise.resolve() }) }));
+  const f = (context) => pool.size() && pool.acquire().promise.then(() => save(context));
+  await expect(checkEveryFault({ f }, tolerant, { strict: true })).rejects.toThrow(
+    "without returning a promise: pool.acquire(...). Give",
+  );
+});
+
+test("a function can abandon background work as the error advises", async () => {
+  const renewing = (end) => async (context) => {
+    void save(context).catch(() => {});
+    return end("done");
+  };
+  const body = async (cluster) => expect(await cluster.call("f")).toBe("done");
+  await expect(runOnce({ f: renewing(String) }, body)).rejects.toThrow("return Promise.race([result])");
+  await runOnce({ f: renewing((result) => Promise.race([result])) }, body);
+});
+
+test.each([
+  [30, {}],
+  [45, { set: ["nightcore.callTimeout=45s"] }],
+  [60, { set: ["nightcore.callTimeout=5min"] }],
+  [60, { profile: "published" }],
+])("a call times out after %i s with %j", async (seconds, options) => {
+  async function body(cluster) {
+    const start = Date.now();
+    await expect(cluster.call("f")).rejects.toThrow("timeout");
+    return Math.round((Date.now() - start) / 1000);
+  }
+  expect(await runOnce({ f: () => sleep(100_000) }, body, options)).toBe(seconds);
+});

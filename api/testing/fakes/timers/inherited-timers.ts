@@ -3,12 +3,12 @@
  * loop fires them while it can. The fakes' loop takes over when the function has ended, crashed or paused.
  */
 
-import type { Scope } from "../../../models/async/scope.ts";
-import { Timers } from "../../../models/async/timers.ts";
-import { tracedCall } from "../../../models/system/operations/trace.ts";
-import { OwnStorage } from "../../../scenarios/sandbox/async-context.ts";
-import type { Heir } from "../../../scenarios/sandbox/simulated-timers.ts";
-import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
+import type { Scope } from "../../../../models/async/scope.ts";
+import { Timers } from "../../../../models/async/timers.ts";
+import { tracedCall } from "../../../../models/system/operations/trace.ts";
+import { OwnStorage } from "../../../../scenarios/sandbox/async-context.ts";
+import type { Heir } from "../../../../scenarios/sandbox/simulated-timers.ts";
+import { MILLISECOND, type Nanos, SECOND } from "../../../../sim/units.ts";
 
 /** A function that has not ended is taken to be paused if its timer is this late. */
 const PAUSED_NANOS: Nanos = SECOND;
@@ -24,6 +24,8 @@ interface Host {
 
 export class InheritedTimers implements Heir {
   readonly scope: Scope;
+  /** Whether a timer has fired late, because no request had arrived for a long time. */
+  hasSlowedDown = false;
   /** It has a value in `create`, and in the code that continues from there. */
   private readonly inCreate = new OwnStorage<true>();
   private readonly timers = new Timers();
@@ -82,6 +84,7 @@ export class InheritedTimers implements Heir {
   run(): void {
     const { timers, scope } = this;
     for (let due = timers.takeDue(scope.nowNanos); due; due = timers.takeDue(scope.nowNanos)) {
+      this.hasSlowedDown ||= this.isIdle && due.dueNanos < scope.nowNanos;
       if (this.turnNanos !== scope.nowNanos) this.idleTurns++;
       this.turnNanos = scope.nowNanos;
       scope.post(due.callback);

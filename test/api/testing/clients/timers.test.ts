@@ -8,11 +8,10 @@ afterEach(() => void vi.restoreAllMocks());
 
 const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** `external` also calls `create` outside a run, where a real timer must not keep the process alive. */
 const clockOf = (periodMs) =>
   external("clock", () => {
     const clock = { startMs: Date.now(), ticks: [], async touch() {} };
-    setInterval(() => clock.ticks.push(Date.now()), periodMs).unref();
+    setInterval(() => clock.ticks.push(Date.now()), periodMs);
     return clock;
   });
 
