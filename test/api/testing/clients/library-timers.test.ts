@@ -99,6 +99,23 @@ test.each([
   });
 });
 
+test("such a timer fires only once if its function is paused", async () => {
+  const code =
+    "let isSet = false; setTimeout(() => (isSet = true), 5).unref(); return () => [isSet, (isSet = false)][0];";
+  const start = compileFunction(code, [], { filename: "/app/node_modules/cache/index.js" });
+  let takeFlag: () => boolean;
+  async function f() {
+    takeFlag = start();
+    await db.ping().then(() => wait(20));
+  }
+  async function body(cluster) {
+    const call = cluster.call("f");
+    await cluster.sleep("1s");
+    expect([takeFlag(), await call.then(takeFlag)]).toEqual([true, false]);
+  }
+  await runOnce({ f }, body, { replay: "seed 1, v3, pause after f#1.1 for 5 s" });
+});
+
 test.each([
   [true, "5s"],
   [false, "100ms"],
