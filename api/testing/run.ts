@@ -99,8 +99,8 @@ const EVENTS_PER_TURN = 10;
 const REPEATS_MAX = 50;
 
 /**
- * An error of the test is the run's outcome. The run is abandoned if its work exceeds `workMax`
- * during a long fault.
+ * An error of the test is the run's outcome. The run is abandoned if its work exceeds `workMax` during a long fault, unless its work
+ * without the body's idle turns will stay below that limit until the fault ends.
  */
 export function runBody(
   deployment: TestDeployment,
@@ -382,9 +382,12 @@ function execute(cluster: SimulatedCluster, scope: Scope, body: Body, workMax: n
       const passedEarly = isEarly || (has("late") && simulation.nowNanos < cluster.faults.consistentNanos);
       return { outcome: end, work, inconclusive: undefined, passedEarly };
     }
-    if (isInLongFault && work - EVENTS_PER_TURN * idleTurns > workMax) {
-      const faultLeftNanos = cluster.faults.longEndNanos - simulation.nowNanos;
-      return { outcome: { value: undefined }, work, inconclusive: "busy", faultLeftNanos };
+    if (isInLongFault && work > workMax) {
+      const [{ longEndNanos }, { nowNanos }] = [cluster.faults, simulation];
+      const expectedWork = ((work - EVENTS_PER_TURN * idleTurns) * longEndNanos) / nowNanos;
+      const faultLeftNanos = longEndNanos - nowNanos;
+      if (expectedWork > workMax)
+        return { outcome: { value: undefined }, work, inconclusive: "busy", faultLeftNanos };
     }
     // The body may wait for a fake, whose lock a rollback or a late commit is about to release.
     const { awaitedNanos } = services;
