@@ -1,15 +1,22 @@
 /**
  * `external` calls `create` before the first run, to see whether the fake is callable. The timers of that fake are real, and an
- * interval would keep the process alive. They are unrefed when a run replaces the fake, because until then code may be waiting for one.
+ * interval would keep the process alive. They are unrefed only after a run has replaced the fake, because code may be waiting for one.
  */
 
 import { createHook } from "node:async_hooks";
+import { setTimeout as setRealTimeout } from "node:timers";
 import { OwnStorage } from "../../../../scenarios/sandbox/async-context.ts";
 
-/** A fake's pending timers. It is undefined once a run has replaced that fake. */
+/** The real timers of one fake. It is undefined once they have been unrefed. */
 interface Owner {
   timers: Set<NodeJS.Timeout> | undefined;
 }
+
+/** `create` may have started a database that all runs share, and a script may still wait for its start-up after the first run. */
+const GRACE_MILLIS = 2_000;
+
+/** The sandbox and fake timers replace this function. */
+const later = setRealTimeout;
 
 const inCreate = new OwnStorage<Owner>();
 const owners: Owner[] = [];
@@ -29,18 +36,23 @@ const hook = createHook({
 
 export function createdOutsideRun(create: () => unknown): unknown {
   const owner = { timers: new Set<NodeJS.Timeout>() };
-  owners.push(owner);
   hook.enable();
   try {
     return inCreate.run(owner, create);
   } finally {
+    if (owner.timers.size > 0) owners.push(owner);
     if (!hasTimers) hook.disable();
   }
 }
 
+/** Call it when a run begins. */
 export function unrefUnusedTimers(): void {
-  for (const owner of owners.splice(0)) {
-    for (const timer of owner.timers ?? []) timer.unref();
-    owner.timers = undefined;
+  const replaced = owners.splice(0);
+  function unref(): void {
+    for (const owner of replaced) {
+      for (const timer of owner.timers!) timer.unref();
+      owner.timers = undefined;
+    }
   }
+  if (replaced.length > 0) later(unref, GRACE_MILLIS).unref();
 }

@@ -153,22 +153,24 @@ test.each([
   expect(message.includes("bokisim slows them down")).toBe(blames);
 });
 
-test("the real timers of a fake keep the process alive until a run has replaced that fake", {
+test("the real timers of a fake keep the process alive only until shortly after the first run", {
   timeout: 60_000,
 }, () => {
   const script = `
     import { setTimeout as sleep } from "node:timers/promises";
     import { external, runOnce } from ${JSON.stringify(new URL("../../../../api/testing.ts", import.meta.url))};
+    let started;
     const api = external("api", () => {
       setInterval(() => {}, 10);
       const tick = () => setTimeout(tick, 10);
       tick();
       void (async () => { for (;;) await sleep(10); })();
+      started ??= sleep(500).then(() => sleep(100));
       return { ready: sleep(50), async ping() {} };
     });
     await api.ready;
     await runOnce({ f: () => api.ping() }, (cluster) => cluster.call("f"));
-    await sleep(50);
+    await started;
     console.log("ended");`;
   const options = { input: script, encoding: "utf8", timeout: 50_000 } as const;
   expect(execFileSync(process.execPath, ["--input-type=module"], options)).toBe("ended\n");
