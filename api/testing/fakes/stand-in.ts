@@ -510,7 +510,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
       `The work that ${name}(...) starts`,
       isNodeStyle
         ? "the function uses a callback instead of a promise"
-        : "that method does not return a plain promise",
+        : "that method does not return a plain promise; make the call in an async method of the fake, or wrap only the client's transport, such as fetch",
     );
     escapes?.noteWork(warning, startsOwnWork);
     services.startersOfWork.set(name, service);
