@@ -45,6 +45,18 @@ export const notPlain = (value: unknown): TypeError =>
     `a state holds plain data only; found ${typeof value === "object" ? `an instance of ${classNameOf(value!)}` : `a ${typeof value} (${String(value).slice(0, 80)})`}`,
   );
 
+/** Copies the elements of a typed array, but not its fields. @internal */
+export function copyOfTypedArray(array: Uint8Array): Uint8Array {
+  try {
+    // A Buffer overrides `slice` with one that shares its memory.
+    const copy = Uint8Array.prototype.slice.call(array);
+    if (copy.length === array.length) return copy;
+  } catch {
+    // `slice` passes a length to the constructor, but that of a subclass may expect other arguments.
+  }
+  return Object.setPrototypeOf(structuredClone(array).slice(), Object.getPrototypeOf(array));
+}
+
 /** @internal */
 export class Copier {
   /** By original. A copy is entered before its contents are copied, so that cycles end. */
@@ -87,8 +99,7 @@ export class Copier {
         return copy;
       }
       case "typedArray":
-        // A Buffer overrides `slice` with one that shares its memory.
-        return enter(Uint8Array.prototype.slice.call(value as Uint8Array));
+        return enter(copyOfTypedArray(value as Uint8Array));
       case "list": {
         const { length, store } = value as List<unknown>;
         const copy = enter({ ...(value as List<unknown>) });

@@ -43,11 +43,7 @@ function shown(value: unknown, place: Place): string {
   if (Array.isArray(value)) return `[${listed(value, part)}]`;
   if (value instanceof Map || value instanceof Set)
     return `${value.constructor.name}([${listed([...value], part)}])`;
-  if (dataKindOf(value) === "typedArray") {
-    // Listing all the bytes of an upload would take longer than the rest of the run.
-    const first = Array.prototype.slice.call(value, 0, ITEMS_MAX + 1);
-    return `${value.constructor.name}([${listed(first, part)}])`;
-  }
+  if (dataKindOf(value) === "typedArray") return showBuffer(value as Uint8Array, part);
   const summary = place.showsHandles ? summaryOf(value) : undefined;
   if (summary !== undefined) return `${summary.type}(${summary.parts.map(part).join(", ")})`;
   const fields = readableEntriesOf(value).filter(([, each]) => each !== undefined);
@@ -61,6 +57,15 @@ function shown(value: unknown, place: Place): string {
 
 const listed = <Item>(items: readonly Item[], show: (item: Item) => string): string =>
   [...items.slice(0, ITEMS_MAX).map(show), ...(items.length > ITEMS_MAX ? ["..."] : [])].join(", ");
+
+/** A long buffer is shown without its fields, because listing the keys of an upload would take longer than the rest of the run. */
+function showBuffer(buffer: Uint8Array, show: (part: unknown) => string): string {
+  const fields = buffer.length < ITEMS_MAX ? readableEntriesOf(buffer).slice(buffer.length) : [];
+  const first: unknown[] = Array.prototype.slice.call(buffer, 0, ITEMS_MAX + 1);
+  const data = fields.filter(([, each]) => typeof each !== "function");
+  const parts = data.length === 0 ? [first] : [first, Object.fromEntries(data)];
+  return `${buffer.constructor.name}(${parts.map(show).join(", ")})`;
+}
 
 /** The other fields of a log entry would push its value off the line. */
 function showEntry(

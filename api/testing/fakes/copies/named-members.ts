@@ -40,3 +40,7 @@ export function namedKeysOf(value: object): (string | symbol)[] {
 
 export const namedMembersOf = (value: object): Member[] =>
   namedKeysOf(value).map((key) => memberOf(value, key));
+
+/** Lists the fields of a buffer, except for a `DataView`, which a decoder such as msgpackr caches there. Its copy would show stale bytes. */
+export const fieldsOfBuffer = (buffer: object): Member[] =>
+  namedMembersOf(buffer).filter(({ value }) => !types.isDataView(value));

@@ -1,7 +1,7 @@
 /** Finds the changes of one copied object, and makes them in its original. The original keeps its own changes of other parts. */
 
 import { types } from "node:util";
-import { namedKeysOf } from "./named-members.ts";
+import { fieldsOfBuffer } from "./named-members.ts";
 
 export type Undo = () => void;
 
@@ -64,7 +64,10 @@ function comparingTimes(copy: Date, original: Date): Comparison {
 
 const fieldsOf = (value: object): ReadonlyMap<PropertyKey, PropertyDescriptor> =>
   new Map(
-    (Array.isArray(value) ? Reflect.ownKeys(value) : namedKeysOf(value)).flatMap((key) => {
+    (ArrayBuffer.isView(value)
+      ? fieldsOfBuffer(value).map(({ key }) => key)
+      : Reflect.ownKeys(value)
+    ).flatMap((key) => {
       const field = Reflect.getOwnPropertyDescriptor(value, key)!;
       return "value" in field ? [[key, field]] : [];
     }),

@@ -1,5 +1,6 @@
 /** A value that works in plain Node.js must not fail a call because bokisim shows, copies or searches it. */
 
+import { deepStrictEqual } from "node:assert";
 import { EventEmitter } from "node:events";
 import { Readable } from "node:stream";
 import { checkEveryFault, external } from "bokisim/testing";
@@ -82,10 +83,17 @@ test("a failure shows a message that is not a string", async () => {
   await expect(checkEveryFault({ f: async () => {} }, body)).rejects.toThrow(/^{ reason: "declined" }/);
 });
 
+class Vector extends Float32Array {
+  constructor(...values) {
+    super(values);
+  }
+}
+
 const HOLDERS = {
   buffer: (length) => Buffer.alloc(length, 7),
   floats: (length) => new Float64Array(length).fill(0.5),
   subclass: (length) => new (class Frame extends Uint8Array {})(length),
+  vector: (length) => new Vector(...Array(length).fill(1)),
   bytes: (length) => new ArrayBuffer(length),
   list: (length) => Array(length).fill(1),
   map: () => new Map([[1, 2]]),
@@ -202,6 +210,7 @@ test("a trace shows the first bytes of a buffer as a list", async () => {
 });
 
 test.each([
+  ['Buffer([97], { name: "a" })', () => Object.assign(Buffer.from("a"), { name: "a" })],
   ['URL("https://shop.test/a")', () => new URL("https://shop.test/a")],
   ['URLSearchParams("a=1")', () => new URLSearchParams({ a: "1" })],
   ['Headers({ key: "1" })', () => new Headers({ key: "1" })],
@@ -233,4 +242,27 @@ test("a counter in a header does not make two runs differ", async () => {
   const f = () => api.send(new Headers({ "request-id": String(++requests) }));
   await checkEveryFault({ f }, (cluster) => cluster.call("f"), { faults: [], runs: 2 });
   expect(requests).toBe(2);
+});
+
+test("a stored buffer equals its bytes, and a decoder's cached view does not go stale", async () => {
+  const read = (bytes) => (bytes.view ??= new DataView(bytes.buffer, bytes.byteOffset)).getUint8(0);
+  const create = () => ({
+    stored: undefined,
+    async put(bytes) {
+      this.stored = bytes;
+    },
+    increment: async (bytes) => [bytes.fill(bytes[0] + 1), read(bytes)][1],
+  });
+  const files = external("files", create, { changesArguments: true });
+  async function f() {
+    const bytes = Object.assign(Buffer.from([1]), { name: "a" });
+    const seen = [await files.increment(bytes), read(bytes), await files.increment(bytes)];
+    await files.put(bytes);
+    return [...seen, read(bytes.fill(9))];
+  }
+  async function body(cluster) {
+    expect(await cluster.call("f")).toEqual([2, 2, 3, 9]);
+    deepStrictEqual(files.stored, Buffer.from([3]));
+  }
+  await checkEveryFault({ f }, body, { faults: [], runs: 2 });
 });
