@@ -19,7 +19,7 @@ const PASSED_EARLY =
   "The body passed before a long fault or a late request had taken effect, so it did not check that effect. Call cluster.settle() before you check the data.";
 
 const SHORTENED =
-  "Code kept polling during a long stall, pause or outage or a late restart, so the search shortened that fault, and has not tested deadlines of up to an hour. Poll less often, or limit stalls with the option stall.";
+  "Code kept polling during a long stall, pause or outage or a late restart, so the search shortened that fault. A lease or a deadline that outlasts the shorter fault was not tested. Poll less often, or limit stalls with the option stall.";
 
 /** Returns a function that takes each run, and reports each doubt once. */
 export function runDoubts(deployment: TestDeployment): (run: Run) => void {

@@ -8,7 +8,7 @@ import type { Run } from "./run.ts";
 import type { Schedule } from "./schedule.ts";
 
 const MINUTE: Nanos = 60 * SECOND;
-/** The new fault lasts this fraction of the time that the abandoned run has simulated of its own, so that the search stays about as fast. */
+/** The shorter fault lasts this fraction of the time after which the first one was abandoned, so the repetition costs little. */
 const FRACTION = 1 / 8;
 
 /** Repeats an abandoned run with a shorter fault of at least one minute. Returns any other run as it is. */

@@ -22,8 +22,9 @@ export function runLingering(nowNanos: Nanos): void {
 
 /** As in Node, the callback sees every `AsyncLocalStorage` as it was when the timer was set. */
 export class TimerCallback extends AsyncResource {
-  /** It is undefined once the callback has run or the timer has been cleared. */
+  /** The time at which the callback should run. It is undefined once the callback has run or the timer has been cleared. */
   dueNanos: Nanos | undefined;
+  /** Whether the callback runs even if its call has ended. */
   lingers = false;
   private entry: Timer | undefined;
   private readonly callback: AnyFunction;

@@ -16,13 +16,14 @@ export const handles: WeakMap<object, () => object> = new WeakMap();
 interface Place {
   /** The objects that contain the value. */
   readonly path: readonly object[];
-  readonly showsHandles: boolean;
+  /** Whether to include the parts that `showData` omits. */
+  readonly showsAll: boolean;
 }
 
-export const showValue = (value: unknown): string => shown(value, { path: [], showsHandles: true });
+export const showValue = (value: unknown): string => shown(value, { path: [], showsAll: true });
 
 /** Omits what a library may vary between runs: the fields of handles, such as the ID of a query, and the contents of objects such as `Headers`. */
-export const showData = (value: unknown): string => shown(value, { path: [], showsHandles: false });
+export const showData = (value: unknown): string => shown(value, { path: [], showsAll: false });
 
 function shown(value: unknown, place: Place): string {
   if (typeof value === "string") return JSON.stringify(value);
@@ -31,7 +32,7 @@ function shown(value: unknown, place: Place): string {
   if (typeof value !== "object" || value === null) return String(value);
   if (place.path.includes(value)) return "...";
   if (handles.has(value)) {
-    const data = place.showsHandles ? shown(handles.get(value)!(), place) : "{}";
+    const data = place.showsAll ? shown(handles.get(value)!(), place) : "{}";
     return data === "{}" ? "ok" : data;
   }
   if (value instanceof Error)
@@ -44,7 +45,7 @@ function shown(value: unknown, place: Place): string {
   if (value instanceof Map || value instanceof Set)
     return `${value.constructor.name}([${listed([...value], part)}])`;
   if (dataKindOf(value) === "typedArray") return showBuffer(value as Uint8Array, part);
-  const summary = place.showsHandles ? summaryOf(value) : undefined;
+  const summary = place.showsAll ? summaryOf(value) : undefined;
   if (summary !== undefined) return `${summary.type}(${summary.parts.map(part).join(", ")})`;
   const fields = readableEntriesOf(value).filter(([, each]) => each !== undefined);
   // A handle, such as a transaction, has no data to show.

@@ -1,4 +1,4 @@
-/** Copies a value that a function and a fake exchange. A real client runs in its caller's process, so the copy must lose nothing. */
+/** Copies a value that a function and a fake exchange. A real client runs in its caller's process, so the copy keeps more than plain data. */
 
 import { types } from "node:util";
 import { detachedCopy } from "../../../../models/system/isolation/detached-copy.ts";
@@ -17,12 +17,12 @@ function bufferWithFields(value: object, copier: Copier): object | undefined {
   const copy = copyOfTypedArray(value as Uint8Array);
   copier.copies.set(value, copy);
   for (const field of fields) {
-    // A server stores only the bytes, so a test may compare its copy with a plain buffer. Such a comparison skips hidden fields.
-    const hidden = { ...field, enumerable: isFunction(field.value) && field.enumerable === true };
+    // A test may compare a stored buffer with plain bytes. Such a comparison skips fields that are not enumerable.
+    const member = { ...field, enumerable: isFunction(field.value) && field.enumerable === true };
     Reflect.defineProperty(
       copy,
       field.key,
-      "value" in field ? { ...hidden, value: copier.copy(field.value) } : hidden,
+      "value" in field ? { ...member, value: copier.copy(field.value) } : member,
     );
   }
   return copy;

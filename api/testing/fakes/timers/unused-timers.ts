@@ -7,22 +7,23 @@ import { createHook } from "node:async_hooks";
 import { setTimeout as setRealTimeout } from "node:timers";
 import { OwnStorage } from "../../../../scenarios/sandbox/async-context.ts";
 
-/** The real timers of one fake. It is undefined once they have been unrefed. */
+/** A fake that was created outside a run. */
 interface Owner {
+  /** The real timers that it has set. The field is undefined once they have been unrefed. */
   timers: Set<NodeJS.Timeout> | undefined;
 }
 
 /** `create` may have started a database that all runs share, and a script may still wait for its start-up after the first run. */
 const GRACE_MILLIS = 2_000;
 
-/** The sandbox and fake timers replace this function. */
+/** The sandbox and fake timers replace `setTimeout`, so this saves the real one. */
 const later = setRealTimeout;
 
 const inCreate = new OwnStorage<Owner>();
 const owners: Owner[] = [];
 let hasTimers = false;
 
-/** It also sees a timer that the callback of an earlier one sets, as in a loop with `sleep`. */
+/** The hook also sees a timer that the callback of an earlier one sets, as in a loop with `sleep`. */
 const hook = createHook({
   init(_id, type, _cause, resource) {
     const owner = type === "Timeout" ? inCreate.getStore() : undefined;
@@ -45,7 +46,7 @@ export function createdOutsideRun(create: () => unknown): unknown {
   }
 }
 
-/** Call it when a run begins. */
+/** Lets the process exit despite the timers of earlier fakes. Call it when a run begins. */
 export function unrefUnusedTimers(): void {
   const replaced = owners.splice(0);
   function unref(): void {
