@@ -45,7 +45,7 @@ test.each([
     twoWrites,
     async (cluster) => {
       await tolerant(cluster);
-      while (cluster.table("b")[1] === undefined) await cluster.sleep("10ms");
+      while (cluster.table("b")[1] === undefined) await cluster.sleep("1ms");
     },
     { faults: ["long"], runs: 6 },
   ],
