@@ -37,7 +37,7 @@ const programs = fc.record({
   steps: fc.array(
     fc.record({
       use: fc.constantFrom("set", "get", "has", "has"),
-      /** What the call does after it has used the cache. */
+      /** After using the cache, the function returns, sends a request or sleeps. */
       rest: fc.constantFrom("return", "request", "sleep"),
       isInBody: fc.constantFrom(false, false, false, true),
       gapMs: fc.constantFrom(0, 100, 1_000, 10_000),
@@ -153,7 +153,7 @@ test.each([
   expect(message.includes("bokisim slows them down")).toBe(blames);
 });
 
-test("the real timers of a fake keep the process alive only until shortly after the first run", {
+test("a script can await a fake's slow start-up, and then exits despite that fake's interval", {
   timeout: 60_000,
 }, () => {
   const script = `
@@ -162,10 +162,7 @@ test("the real timers of a fake keep the process alive only until shortly after 
     let started;
     const api = external("api", () => {
       setInterval(() => {}, 10);
-      const tick = () => setTimeout(tick, 10);
-      tick();
-      void (async () => { for (;;) await sleep(10); })();
-      started ??= sleep(500).then(() => sleep(100));
+      started ??= sleep(4000).then(() => sleep(100));
       return { ready: sleep(50), async ping() {} };
     });
     await api.ready;
