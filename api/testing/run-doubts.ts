@@ -38,7 +38,7 @@ export function runDoubts(deployment: TestDeployment): (run: Run) => void {
     if (kind !== undefined) once(reportDoubt, DOUBTS[kind], true);
     // A body that checks only the replies of its calls is right not to wait, so this is never an error.
     if (run.passedEarly) once((text) => console.warn(text), PASSED_EARLY, true);
-    // A correct lease may need its fast heartbeat, and a shortened run has a verdict, so this is never an error either.
+    // A correct lease may need a fast heartbeat, so the warning about a shortened fault is never an error.
     if (run.isShortened && !hasFailed(run)) once((text) => console.warn(text), SHORTENED, true);
     for (const warning of [...(run.wrapperWarnings ?? []), ...run.cautions])
       once((text) => console.warn(text), warning, false);

@@ -316,7 +316,7 @@ type Ending = Pick<Run, "outcome" | "work" | "inconclusive" | "passedEarly" | "f
 
 const failedWith = (error: unknown): Ending => ({ outcome: { error }, work: 0, inconclusive: undefined });
 
-/** With `strict`, this doubt ends the test before any warning is printed, so it must itself name the methods that have started work. */
+/** With `strict`, this message is an error that precedes all warnings, so it must name the methods that have started work. */
 function onlySynchronous(service: string, startersOfWork: ReadonlyMap<string, string>): string {
   const methods = [...startersOfWork].flatMap(([method, its]) => (its === service ? `${method}(...)` : []));
   const advice =

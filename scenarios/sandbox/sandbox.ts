@@ -59,7 +59,7 @@ export function inSandbox<Value>(code: () => Value): Promise<Value> {
       return code();
     } finally {
       useSandbox(undefined);
-      // The next run may use the same objects, and its clock starts again.
+      // The next run restarts the clock and may reuse a cache, so the pending timers of libraries must fire now.
       runLingering(Infinity);
       stopWatching?.();
       storage.disable();

@@ -188,7 +188,7 @@ export class Watcher {
     Object.assign(this, { isInFake: true, isInMethod: true, isWorkOfCallback: false });
     try {
       const result = code();
-      // A lingering timer only resets a variable, so it sends no request.
+      // A library's timer that only resets a variable sends no request, so it is not asynchronous work.
       const work = started.filter(({ resource }) => !(resource instanceof TimerCallback && resource.lingers));
       const own = work.flatMap(({ resource, isOwn }) => (isOwn ? [resource] : []));
       const timers = own.filter((each) => each instanceof TimerCallback);

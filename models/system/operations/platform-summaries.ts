@@ -20,7 +20,7 @@ const PARTS: Readonly<Record<string, (value: never) => unknown[]>> = {
   File: ({ name, size }: File) => [name, { size }],
 };
 
-/** Returns undefined for any other object. */
+/** Summarises a web object or a stream of Node.js for a trace. Returns undefined for any other object. */
 export function summaryOf(value: object): Summary | undefined {
   try {
     // The fields of a stream of Node.js are its internal state.

@@ -144,7 +144,7 @@ const crossings = fc
     enumerable: fc.boolean(),
     crossing: keyOf(CROSSINGS),
   })
-  // The changes of an argument include only data.
+  // bokisim returns only data fields from a changed argument, so these cases omit methods and getters.
   .filter(
     ({ crossing, field }) =>
       !/(new field of an|changed) argument/.test(crossing) || !/method|getter/.test(field),
