@@ -7,7 +7,7 @@ import { disableDebuggerSoon } from "./fakes/identity/breakpoints.ts";
 import { faultSpaceOf } from "./fault-space.ts";
 import { type FurtherRun, furtherRuns, interleaving, retryPairs, type TriedFault } from "./further-runs.ts";
 import { judgedByWaiting } from "./long-wait.ts";
-import { differOnlyInIds } from "./module-state.ts";
+import { differOnlyInIds } from "./module-state/id-pools.ts";
 import { expectOptions } from "./options.ts";
 import { type Body, type Run, runBody } from "./run.ts";
 import { runDoubts } from "./run-doubts.ts";

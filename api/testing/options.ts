@@ -59,6 +59,7 @@ const RULES: Readonly<Record<keyof OptionNames<SearchOptions>, Rule>> = {
   faults: [`"all" or ${KINDS[0]}`, (value) => value === "all" || KINDS[1](value)],
   strict: BOOLEAN,
   collect: BOOLEAN,
+  keepsTimers: BOOLEAN,
   runs: integerFrom(1),
 };
 

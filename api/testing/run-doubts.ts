@@ -12,6 +12,8 @@ const DOUBTS = {
   busy: "A run with a long stall, pause or outage or a late restart was abandoned, because a function, a fake or the body kept polling, or a node stayed down. Poll less often, or limit stalls with the option stall.",
   waited:
     "The body failed after it had waited for a long stall, pause or outage or a late restart, but it also fails if it only waits that long, so the run proves nothing. Let the test's own tokens and deadlines outlast the wait of up to 70 minutes, or limit stalls with the option stall.",
+  shared:
+    "A call awaited the promise of another call that a fault had crashed or delayed, so the run proves nothing. All simulated processes share a module variable, such as a cached promise of a token, but real processes would each make their own request. Fill that cache with a call in cluster.withoutFaults(...), or create it inside the function.",
   false: "The body returned false, but only an error fails a run. Use an assertion, such as expect(...).",
 } as const;
 
@@ -36,6 +38,7 @@ export function runDoubts(deployment: TestDeployment): (run: Run) => void {
     const kind =
       run.inconclusive ?? ("value" in run.outcome && run.outcome.value === false ? "false" : undefined);
     if (kind !== undefined) once(reportDoubt, DOUBTS[kind], true);
+    if (run.backgroundDoubt !== undefined && !hasFailed(run)) once(reportDoubt, run.backgroundDoubt, true);
     // A body that checks only the replies of its calls is right not to wait, so this is never an error.
     if (run.passedEarly) once((text) => console.warn(text), PASSED_EARLY, true);
     // A correct lease may need a fast heartbeat, so the warning about a shortened fault is never an error.

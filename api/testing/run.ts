@@ -9,6 +9,7 @@ import { sourceLineOf } from "../../models/system/user-code/source-line.ts";
 import { inSandbox } from "../../scenarios/sandbox/sandbox.ts";
 import { streamFor } from "../../sim/random/streams.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
+import { withBackgroundWork } from "./background-work.ts";
 import { clusterOf } from "./cluster.ts";
 import type { TestDeployment } from "./deployment.ts";
 import { KEEPS_ORDER, type OrderedRun, withProgramOrder } from "./fakes/call-order.ts";
@@ -21,7 +22,7 @@ import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/ver
 import { isIgnored, mistakenIn, stuckIn } from "./fakes/node-callbacks.ts";
 import { overloadsIn } from "./fakes/overloads.ts";
 import { withServices } from "./fakes/services.ts";
-import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state.ts";
+import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state/abandoned-calls.ts";
 import type { Schedule } from "./schedule.ts";
 import { SimulatedCluster } from "./simulated-cluster.ts";
 import type { Cluster } from "./types.ts";
@@ -55,19 +56,19 @@ export interface Run extends RunWithWrappers {
   /** Whether the run replaces an abandoned one, and has a shorter fault. See `withShortenedFault`. */
   readonly isShortened?: boolean;
   /**
-   * Why an error with a long fault proves nothing: the body did not wait for the fault's end, the run never idled, or the
-   * wait alone causes the error.
+   * Why a run with a fault proves nothing: the body did not wait for a long fault's end, the run never idled, the wait alone causes
+   * the error, or a call awaited a promise that it shares with the faulted call.
    */
-  readonly inconclusive: "early" | "busy" | "waited" | undefined;
+  readonly inconclusive: "early" | "busy" | "waited" | "shared" | undefined;
   readonly waits: WaitEnds;
   /** Describes a re-execution of a workflow that has ended without all the steps of another execution. */
   readonly omission: string | undefined;
   readonly remedies: Remedies;
   /** See `CopiedEmitters`. */
   readonly lostSubscriptions: readonly string[];
-  /** The warnings of `Fills`, `CallOrder` and `ContextReads`. */
+  /** The warnings of `Fills`, `CallOrder`, `ContextReads` and `LeftTimers`. */
   readonly guesses: readonly string[];
-  /** The warnings of `ContextReads` and the hints of `TimerHints`, which may explain a failure. */
+  /** The warnings of `ContextReads` and the hints of `TimerHints` and `LeftTimers`, which may explain a failure. */
   readonly hints: readonly string[];
   /** Describes the bugs that have failed only a call, because they were inside an `AggregateError`. */
   readonly hiddenBugs: readonly string[];
@@ -85,6 +86,8 @@ export interface Run extends RunWithWrappers {
   readonly overloads: readonly string[];
   /** See `stuckIn`. */
   readonly stuckCallbacks: readonly string[];
+  /** The warning of `withBackgroundWork`. */
+  readonly backgroundDoubt?: string;
   /** See `Escapes.hasWatched`. */
   readonly hasWatched: boolean;
   /** See `Escapes.unfoundedWarnings`. */
@@ -107,6 +110,15 @@ export function runBody(
   body: Body,
   schedule: Schedule,
   workMax = Infinity,
+): Promise<Run> {
+  return withBackgroundWork(schedule, (each) => runWithCorrections(deployment, body, each, workMax));
+}
+
+function runWithCorrections(
+  deployment: TestDeployment,
+  body: Body,
+  schedule: Schedule,
+  workMax: number,
 ): Promise<Run> {
   const { learnt, options } = deployment;
   const isDisturbed = schedule.faults.length > 0 || schedule.hasDelays;
@@ -178,10 +190,11 @@ async function runUntilLearnt(
   let mayRelease = hasAbandoned();
   for (let repeats = 0; repeats < REPEATS_MAX; repeats++) {
     const known = deployment.learnt.size;
-    const { run, isStuck } = await inSandbox(() => attempt(deployment, body, schedule, workMax, bypass));
-    if (isStuck) await releaseAbandoned();
-    if (isStuck && mayRelease) mayRelease = false;
-    else if (deployment.learnt.size === known) return run;
+    const { run, stuck } = await inSandbox(() => attempt(deployment, body, schedule, workMax, bypass));
+    const sharesResult = stuck !== undefined && (await releaseAbandoned(stuck));
+    if (stuck !== undefined && mayRelease) mayRelease = false;
+    else if (deployment.learnt.size === known)
+      return sharesResult && run.monitor.injected.length > 0 ? { ...run, inconclusive: "shared" } : run;
   }
   throw new Error("the methods of an external service have other names in every run; give it a fixed name");
 }
@@ -192,10 +205,11 @@ function attempt(
   schedule: Schedule,
   workMax: number,
   bypass: Bypass,
-): { run: Run; isStuck: boolean } {
+): { run: Run; stuck: Scope | undefined } {
   const cluster = new SimulatedCluster(deployment, schedule);
   const { monitor, running, callErrors, doubts, services, faults } = cluster;
   services.isInLongFault = () => running.simulation.nowNanos < faults.longEndNanos;
+  monitor.trace!.allowsBackground = schedule.allowsBackground === true;
   services.callbacks.bypass = bypass;
   services.callbacks.prefersOriginals = deployment.runsOnce === true;
   if (deployment.runsOnce && deployment.options.replay === undefined)
@@ -249,7 +263,8 @@ function attempt(
   if ("error" in end.outcome) services.fills.noteFailure();
   const scopes = monitor.trace!.executions.flatMap((each) => (each.scope as Scope | undefined) ?? []);
   noteAbandoned(scopes);
-  const isStuck = scopes.some((each) => each.isStuck);
+  const stuck = scopes.find((each) => each.isStuck);
+  const isStuck = stuck !== undefined;
   services.lists.check();
   services.remedies.isStuck = isStuck;
   // A `runOnce` that passes must not be repeated, because its body may count calls in an outer variable.
@@ -289,12 +304,13 @@ function attempt(
       omission,
       remedies: services.remedies,
       lostSubscriptions: [...lostSubscriptions],
-      guesses: [services.fills, services.order, services.contextReads].flatMap(({ warnings }) => [
-        ...warnings.values(),
-      ]),
+      guesses: [services.fills, services.order, services.contextReads, cluster.leftTimers].flatMap(
+        ({ warnings }) => [...warnings.values()],
+      ),
       hints: [
         ...services.contextReads.warnings.values(),
         ...services.timerHints.hintsAt(running.simulation.nowNanos, services.inherited),
+        ...cluster.leftTimers.hints,
       ],
       hiddenBugs: [...new Set(scopes.flatMap(hiddenBugOf))],
       keepsOrder: services.order.isKept,
@@ -308,7 +324,7 @@ function attempt(
       mayHaveNodeStyle: services.callsWithCallbacks.some(isIgnored),
       overloads: overloadsIn(services.predictedCalls, deployment, "error" in end.outcome),
     },
-    isStuck,
+    stuck,
   };
 }
 

@@ -22,6 +22,7 @@ import { TABLES, type TestDeployment } from "./deployment.ts";
 import { Services } from "./fakes/services.ts";
 import { suspendHeartbeats } from "./heartbeats.ts";
 import { fillTables, resolveKeys } from "./initial-tables.ts";
+import { LeftTimers } from "./module-state/left-timers.ts";
 import type { Outage } from "./outages.ts";
 import { Restarts } from "./restarts.ts";
 import type { Schedule } from "./schedule.ts";
@@ -52,6 +53,7 @@ export class SimulatedCluster implements Activity {
   readonly faults: ClusterFaults;
   readonly restarts: Restarts;
   readonly services: Services;
+  readonly leftTimers: LeftTimers;
   readonly waits: Waits;
   /** Whether the body has made a call, outside `withoutFaults`, while an earlier one or its background work was in progress. */
   hasConcurrentCalls = false;
@@ -131,6 +133,9 @@ export class SimulatedCluster implements Activity {
     });
     this.restarts = new Restarts(simulation, this.monitor.trace!, workflows, () => this.faults.isDisturbed);
     this.services = new Services(simulation, this.monitor, deployment.learnt, schedule);
+    this.leftTimers = new LeftTimers(simulation, this.monitor.trace!, options.keepsTimers, (timer) =>
+      this.services.timerHints.has(timer),
+    );
     this.heartbeatsUntilNanos = isPeriodic ? Infinity : startUpNanos + PERIODIC_NANOS;
     simulation.addObserver((_, observed) => this.log.observe(observed));
     simulation.recorder.deferHistograms();

@@ -119,6 +119,11 @@ export interface TestOptions {
   readonly stores?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   /** Garbage-collects the records of BokiStore and BokiFlow, with lifetimes of 200 ms. Default: false. */
   readonly collect?: boolean;
+  /**
+   * Lets a function's timers fire after its call has ended, as a cache or a circuit breaker in a module variable needs. By default,
+   * they end with the call, and a lost timer can cause a warning. `false` omits that warning.
+   */
+  readonly keepsTimers?: boolean;
   /** Overrides fields of the cluster's scenario, like `--set`: `["cluster.nodes=3"]`. */
   readonly set?: readonly string[];
   /** Determines all latencies and random numbers. Default: 1. */

@@ -36,10 +36,12 @@ export function* activate(
   const activation = new Activation(scope);
   const traced = tracedCall();
   if (traced !== undefined) traced.scope = scope;
+  scope.mayAbandon = traced?.mayAbandon ?? false;
   let end: Outcome | undefined;
   activation.drive(root(activation), (outcome) => {
     end = outcome;
     scope.isOver = true;
+    traced?.endCode();
   });
   for (;;) {
     scope.run();

@@ -98,6 +98,10 @@ export class Scope {
   sharesContext = false;
   /** Set when the code has ended. Callbacks that are still pending never run. */
   isOver = false;
+  /** Set if a test lets the timers fire after the code has ended. A crashed call's timers must not reach a fake. */
+  afterEnd: "ended" | "crashed" | undefined;
+  /** The first operation that such a timer has tried to start. */
+  refused: string | undefined;
   /** Whether a race, a timer or an error may have made the code stop waiting for an operation on purpose. */
   mayAbandon = false;
   /** The latest operation, which locates a mistake that has no line of its own. */
@@ -110,6 +114,8 @@ export class Scope {
   hasResumedOther = false;
   /** Whether the code has returned without awaiting one of its operations. */
   hasLeftOperation = false;
+  /** Names an operation that was still running when the code returned, although a helper was awaiting it. */
+  backgroundOperation: string | undefined;
   /** The first bug, such as a `TypeError`, inside an `AggregateError` that the code did not catch. */
   hiddenBug: unknown;
   /** Rejects the promise of each open operation. */
@@ -172,9 +178,9 @@ export class Scope {
 
   /**
    * Fails the open operations of code whose run is over, and those that it then starts. Its `finally` blocks run at
-   * last, and release what it holds in a module variable.
+   * last, and release what it holds in a module variable. Returns whether any code has tried to start another operation.
    */
-  unwind(rejections: Iterable<(error: Error) => void> = this.rejections): void {
+  unwind(rejections: Iterable<(error: Error) => void> = this.rejections): boolean {
     this.refusalsLeft = REFUSALS_MAX;
     running = this;
     try {
@@ -184,6 +190,23 @@ export class Scope {
     } finally {
       running = undefined;
     }
+    return this.refusalsLeft < REFUSALS_MAX;
+  }
+
+  /**
+   * Unwinds code whose run is over, and fires its timers. Returns whether it has handled the errors of its open operations and then
+   * stopped. A helper whose `await` was forgotten passes its error on, which is an unhandled rejection.
+   */
+  stopsCleanly(): boolean {
+    this.failure = undefined;
+    this.unwind();
+    for (let turns = 0; this.timers.nextNanos !== undefined; turns++) {
+      if (turns === REFUSALS_MAX) return false;
+      this.nowNanos = this.timers.nextNanos;
+      const { callback, source } = this.timers.takeDue(this.nowNanos)!;
+      if (source !== undefined) this.turn(callback);
+    }
+    return this.failure === undefined && this.refusalsLeft === REFUSALS_MAX;
   }
 
   /** Calls async code, and later `done` with its outcome. */
@@ -228,15 +251,25 @@ export class Scope {
     while (!this.isOver && this.failure === undefined) {
       const callback = this.inbox.shift() ?? this.timers.takeDue(this.nowNanos)?.callback;
       if (callback === undefined) return;
-      running = this;
-      try {
-        sandbox.run(this, callback);
-      } finally {
-        running = undefined;
-      }
-      sandbox.afterRun();
+      this.turn(callback);
     }
     if (this.failure !== undefined) throw this.failure.error;
+  }
+
+  /** Runs the callback of a timer that has outlived the code. Throws the error of `fail`, unless the call has crashed. */
+  runAfterEnd(callback: () => void): void {
+    this.turn(callback);
+    if (this.failure !== undefined && this.afterEnd !== "crashed") throw this.failure.error;
+  }
+
+  private turn(callback: () => void): void {
+    running = this;
+    try {
+      sandbox!.run(this, callback);
+    } finally {
+      running = undefined;
+    }
+    sandbox!.afterRun();
   }
 
   /**
@@ -252,7 +285,8 @@ export class Scope {
       running.hasResumedOther = true;
       running.misuse(`resumed ${name}(...) of another call. ${NOTHING_SHARED}`, captureSite());
     }
-    return running === this && !this.isOver;
+    if (this.afterEnd !== undefined) this.refused ??= name;
+    return running === this && !this.isOver && this.afterEnd === undefined;
   }
 
   /** Returns the promise of an operation. `begin` receives the function that settles it. */
@@ -292,6 +326,7 @@ export class Scope {
     const ignored = unfinished.find(({ isAwaited }) => !isAwaited);
     const open = this.mayAbandon ? undefined : unfinished.find(({ isSettled }) => !isSettled);
     this.hasLeftOperation = (ignored ?? open) !== undefined;
+    if (ignored === undefined) this.backgroundOperation = open?.name;
     if (ignored !== undefined)
       this.misuse(`never awaits ${ignored.name}(...); add the missing "await"`, ignored.site);
     else if (open !== undefined)
@@ -316,4 +351,4 @@ export const RUN_IS_OVER = "the run of this call is over";
 const REFUSALS_MAX = 100;
 
 const NOTHING_SHARED =
-  "Calls run in separate processes, so they cannot share a promise or a lock through a module variable, and they cannot wait for real I/O, import() or Node's thread pool, which crypto.subtle and zlib use. A limiter or a mutex in a module variable is shared by all simulated processes, and a crashed call never releases it; create it inside the function";
+  "Calls run in separate processes, so they cannot share a promise or a lock through a module variable, and they cannot wait for real I/O, import() or Node's thread pool, which crypto.subtle and zlib use. A limiter or a mutex in a module variable is shared by all simulated processes, and a crashed call never releases it; create it inside the function. In a test, you can fill a cache of promises with a call in cluster.withoutFaults(...)";

@@ -7,6 +7,8 @@ import { userCodeError } from "../system/user-code/user-code-error.ts";
 export interface Timer {
   readonly dueNanos: Nanos;
   readonly callback: () => void;
+  /** The sandbox's record of a timer that user code has set. */
+  readonly source: object | undefined;
 }
 
 /** Timers fire in the order of their times, and then in the order in which they were set. */
@@ -21,8 +23,12 @@ export class Timers {
     return this.pending.at(-1)?.dueNanos ?? 0;
   }
 
-  add(dueNanos: Nanos, callback: () => void): Timer {
-    const timer = { dueNanos, callback };
+  [Symbol.iterator](): Iterator<Timer> {
+    return this.pending.values();
+  }
+
+  add(dueNanos: Nanos, callback: () => void, source?: object): Timer {
+    const timer = { dueNanos, callback, source };
     this.pending.splice(this.pending.findLastIndex((each) => each.dueNanos <= dueNanos) + 1, 0, timer);
     return timer;
   }

@@ -3,7 +3,8 @@
 import timers from "node:timers";
 import timerPromises from "node:timers/promises";
 import { promisify } from "node:util";
-import type { Scope } from "../../models/async/scope.ts";
+import { runningScope, type Scope } from "../../models/async/scope.ts";
+import { tracedCall } from "../../models/system/operations/trace.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
 import { immediateNanos } from "./immediates.ts";
 import type { AnyFunction, Patches } from "./patches.ts";
@@ -48,7 +49,9 @@ export class SimulatedTimeout {
     this.#scope = scope;
     this.#nanos = nanos;
     this.#repeats = repeats;
-    this.#callback = new TimerCallback(callback, this, given);
+    // A stack trace would slow down a scenario, and a loop of immediates.
+    const needsSite = nanos >= MILLISECOND && (tracedCall() !== undefined || scope.afterEnd !== undefined);
+    this.#callback = new TimerCallback(callback, this, given, needsSite);
     this.#fire = () => {
       // The timer must not fire in a second loop.
       if (this.#heir !== undefined) this.#cancel();
@@ -64,9 +67,13 @@ export class SimulatedTimeout {
   refresh(): this {
     if (this.#isCleared) return this;
     this.#cancel();
+    // The clock of a call that has ended is behind that of the call which refreshes its timer.
+    if (this.#scope.afterEnd !== undefined) this.#scope = runningScope() ?? this.#scope;
     const [{ timers: own, nowNanos }, heir] = [this.#scope, this.#heir];
     this.#callback.setDue(nowNanos + this.#nanos);
-    const timer = this.#scope === heir?.scope ? undefined : own.add(nowNanos + this.#nanos, this.#fire);
+    const source = heir === undefined ? this.#callback : undefined;
+    const timer =
+      this.#scope === heir?.scope ? undefined : own.add(nowNanos + this.#nanos, this.#fire, source);
     const removeInherited = heir?.add(nowNanos, this.#nanos, timer !== undefined, () => {
       this.#scope = heir.scope;
       this.#fire();
@@ -86,6 +93,7 @@ export class SimulatedTimeout {
 
   close(): this {
     this.#isCleared = true;
+    this.#callback.clearedNanos ??= runningScope()?.nowNanos;
     this.#callback.setDue(undefined);
     this.#cancel();
     return this;

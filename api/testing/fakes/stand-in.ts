@@ -395,6 +395,7 @@ function callStandIn(part: Part, given: unknown[]): unknown {
 function callMethod(part: Part, passed: unknown[]): unknown {
   const { name, service, current, owner } = part;
   const [activation, services] = [runningActivation(), currentServices()];
+  if (activation?.scope.afterEnd === "crashed") return NEVER;
   noteCall(passed);
   const given = passed.map((each) => withListeners(part, each));
   function call(inputs: unknown[]): unknown {

@@ -55,6 +55,10 @@ export class OperationTrace {
   readonly clock: { readonly nowNanos: Nanos };
   /** The user's operation that made each request. */
   readonly owners = new WeakMap<object, TracedOperation>();
+  /** Whether async functions may return while background work is waiting for an operation. */
+  allowsBackground = false;
+  /** Called when the async code of an execution ends, and again when the execution itself ends. */
+  onCodeEnd: ((call: TracedCall) => void) | undefined;
   private readonly calls = new Map<string, TracedCall>();
 
   constructor(clock: { readonly nowNanos: Nanos }) {
@@ -129,9 +133,18 @@ export class TracedCall {
     this.request = request;
   }
 
+  get mayAbandon(): boolean {
+    return this.trace.allowsBackground;
+  }
+
   end(status: "completed" | "died"): void {
     this.status = status;
     for (const listener of this.endListeners) listener();
+    this.endCode();
+  }
+
+  endCode(): void {
+    this.trace.onCodeEnd?.(this);
   }
 
   note(text: () => string): void {

@@ -18,6 +18,10 @@ export class TimerHints {
     for (const timer of timers) this.timers.set(timer, method);
   }
 
+  has(timer: TimerCallback): boolean {
+    return this.timers.has(timer);
+  }
+
   hintsAt(nowNanos: Nanos, { hasSlowedDown }: InheritedTimers): string[] {
     const overdue = [...this.timers].filter(([{ dueNanos = Infinity }]) => dueNanos < nowNanos);
     return [...new Set(overdue.map(([, method]) => dropped(method))), ...(hasSlowedDown ? [SLOWED] : [])];

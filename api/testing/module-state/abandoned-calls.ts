@@ -1,0 +1,33 @@
+/** Releases the locks and promises that crashed or unfinished calls have left in module variables, which outlive a simulated process. */
+
+import { type Scope, watchHandovers } from "../../../models/async/scope.ts";
+import { inSandbox } from "../../../scenarios/sandbox/sandbox.ts";
+
+/** Each keeps the memory of its run alive. */
+const ABANDONED_MAX = 32;
+
+/** The latest calls that were still waiting for an operation when they crashed or their run ended. */
+let abandoned: readonly Scope[] = [];
+
+export function noteAbandoned(scopes: readonly Scope[]): void {
+  abandoned = [...abandoned, ...scopes.filter(({ isWaiting }) => isWaiting)].slice(-ABANDONED_MAX);
+}
+
+export const hasAbandoned = (): boolean => abandoned.length > 0;
+
+/**
+ * Frees the slots of limiters and the mutexes that abandoned calls hold, as the end of a real process would. It runs
+ * their `catch` and `finally` blocks, so it is only the last resort for a run that is stuck.
+ *
+ * Returns whether the stuck call was only waiting for the result of an abandoned call, such as a cached promise of a token. Such a call
+ * now ends with the other call's error. A call that was waiting for a lock would start an operation instead.
+ */
+export const releaseAbandoned = (stuck: Scope): Promise<boolean> =>
+  inSandbox(() => {
+    let hasEnded = false;
+    watchHandovers(({ scope }) => (hasEnded ||= scope === stuck));
+    const hasOperations = abandoned.map((scope) => scope.unwind()).includes(true);
+    watchHandovers(undefined);
+    abandoned = [];
+    return hasEnded && !hasOperations;
+  });

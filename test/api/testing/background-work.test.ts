@@ -1,0 +1,125 @@
+/** A function that returns while a helper has a request in flight. Each helper is built either as background work or as a mistake. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { checkEveryFault, external, runOnce } from "bokisim/testing";
+import fc from "fast-check";
+import pRetry from "p-retry";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { failureOf } from "./failures.ts";
+
+beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
+afterEach(() => void vi.restoreAllMocks());
+const warnings = () => console.warn.mock.calls.flat();
+
+const db = external("db", () => ({
+  writes: 0,
+  async renew() {},
+  async write() {
+    this.writes++;
+  },
+}));
+
+const ignore = () => {};
+
+/** Each gets its request, and a signal that the function aborts before it returns. */
+const DELIBERATE = {
+  async "a loop that ignores errors"(request, signal) {
+    while (!signal.aborted)
+      await request()
+        .catch(ignore)
+        .then(() => sleep(5000));
+  },
+  "a loop that ends at its first error": (request, signal) =>
+    (async () => {
+      for (;;) await request().then(() => sleep(5000, undefined, { signal }));
+    })().catch(ignore),
+  async "a chain of timeouts"(request, signal) {
+    await request().catch(ignore);
+    if (!signal.aborted) setTimeout(DELIBERATE["a chain of timeouts"], 5000, request, signal);
+  },
+};
+const FORGOTTEN = {
+  "a plain helper": async (request) => void (await request()),
+  "a helper that wraps its error": (request) =>
+    request().catch((cause) => Promise.reject(new Error("not saved", { cause }))),
+  "a helper that retries": (request) => pRetry(request, { retries: 2 }),
+  async "a helper that retries and then gives up silently"(request) {
+    await request().catch(() => sleep(100).then(request).catch(ignore));
+  },
+  async "a helper with a second request"(request) {
+    await request().catch(ignore);
+    await request().catch(ignore);
+  },
+};
+
+const functionWith = (helper, source = "fake") =>
+  async function f({ append }) {
+    const stop = new AbortController();
+    void helper(source === "log" ? () => append([1], 8) : () => db.renew(), stop.signal);
+    try {
+      for (let i = 0; i < 4; i++) await db.write();
+    } finally {
+      stop.abort();
+    }
+  };
+
+const tolerant = (cluster) => cluster.call("f").catch(ignore).then(cluster.settle);
+
+const programs = fc.record({
+  kind: fc.constantFrom(...Object.keys(DELIBERATE), ...Object.keys(FORGOTTEN)),
+  source: fc.constantFrom("fake", "log"),
+  faults: fc.constantFrom(["stall"], ["stall", "timeout", "crash"], "all"),
+  seed: fc.nat(100),
+});
+
+test(
+  "a delayed request of background work causes a warning, but a forgotten await an error",
+  {
+    timeout: 0,
+  },
+  () =>
+    fc.assert(
+      fc.asyncProperty(programs, async ({ kind, source, faults, seed }) => {
+        console.warn.mockClear();
+        const f = functionWith({ ...DELIBERATE, ...FORGOTTEN }[kind], source);
+        const error = await checkEveryFault({ f }, tolerant, { faults, seed }).then(
+          () => "none",
+          ({ message }) => message,
+        );
+        if (kind in DELIBERATE)
+          expect([error, warnings()]).toEqual([
+            "none",
+            expect.arrayContaining([expect.stringContaining("deliberate background work")]),
+          ]);
+        else expect(error).toMatch(/^f (returned while .* was still running|has an unhandled rejection)/);
+      }),
+      { seed: 1, numRuns: Number(process.env.BACKGROUND_RUNS ?? 24) },
+    ),
+);
+
+const heartbeat = DELIBERATE["a loop that ignores errors"];
+
+test("a request that is in flight without any fault is still an error", () =>
+  expect(runOnce({ f: async () => void (async () => db.renew().catch(ignore))() }, tolerant)).rejects.toThrow(
+    "returned while db.renew(...) was still running",
+  ));
+
+test("strict makes the warning an error, and its remedy works", async () => {
+  const [f, options] = [functionWith(heartbeat), { faults: ["stall"], strict: true }];
+  await expect(checkEveryFault({ f }, tolerant, options)).rejects.toThrow(/background work.*strict/);
+  await checkEveryFault({ f: (context) => Promise.race([f(context)]) }, tolerant, options);
+  expect(warnings()).toEqual([]);
+});
+
+test("a failure mentions the abandoned work, and its replay fails in the same way", async () => {
+  let hasRenewed = false;
+  const f = functionWith((request) => request().then(() => (hasRenewed = true), ignore));
+  async function body(cluster) {
+    hasRenewed = false;
+    await cluster.call("f");
+    expect(hasRenewed).toBe(true);
+  }
+  const { message, replay } = await failureOf(checkEveryFault({ f }, body, { faults: ["stall"] }));
+  for (const each of [message, (await failureOf(runOnce({ f }, body, { replay }))).message])
+    expect(each).toMatch(/^expected false to be true.*abandoned the code/s);
+});
