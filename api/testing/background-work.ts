@@ -1,6 +1,6 @@
 /**
- * Tells deliberate background work, such as a loop that renews a lease, from a forgotten `await`. A fault can delay a request of that
- * work until its function has returned. If that happens even without faults, the function has most likely forgotten an `await`.
+ * Tells a background loop, such as one that renews a lease, from a forgotten `await`. A fault can delay a request of that loop until its
+ * function has returned. Such a loop sleeps after each reply, handles its own errors, and stops when its function has ended.
  */
 
 import type { Scope } from "../../models/async/scope.ts";
@@ -11,27 +11,26 @@ import type { Schedule } from "./schedule.ts";
 interface Run {
   readonly monitor: OperationMonitor;
   readonly schedule: Schedule;
-  readonly backgroundDoubt?: string;
 }
 
-const abandoned = ({ who, backgroundOperation }: Scope): string =>
-  `${who} returned while a delayed ${backgroundOperation}(...) was still running, so bokisim abandoned the code that was waiting for it. That code handles its own errors, and may be deliberate background work. If so, return Promise.race([result]). Otherwise add the missing "await".`;
+const scopesOf = ({ monitor }: Run): Scope[] =>
+  monitor.trace!.executions.flatMap((call) => (call.scope as Scope | undefined) ?? []);
 
-/** Repeats a run that has failed because of such work, and lets the functions abandon it. */
+/** Repeats a run that has failed because of such a request, and lets the function abandon it. */
 export async function withBackgroundWork<Each extends Run>(
   schedule: Schedule,
   run: (schedule: Schedule) => Promise<Each>,
 ): Promise<Each> {
   const first = await run(schedule);
   if (first.monitor.injected.length === 0 && !schedule.hasDelays) return first;
-  const scope = first.monitor
-    .trace!.executions.map((call) => call.scope as Scope | undefined)
-    .find((each) => each?.backgroundOperation !== undefined);
+  const scope = scopesOf(first).find(({ openOperation }) => openOperation !== undefined);
   if (scope === undefined || !(await inSandbox(() => scope.stopsCleanly()))) return first;
-  const second = await run({ ...schedule, allowsBackground: true });
-  return {
-    ...second,
-    schedule: { ...second.schedule, allowsBackground: false },
-    backgroundDoubt: abandoned(scope),
-  };
+  // A loop that has been stopped need not sleep again, so only a run in which the reply is on time can show the sleep.
+  const undisturbed = await run({ ...schedule, faults: [], hasDelays: false });
+  const key = scope.openOperation!;
+  // The stand-ins must show the fakes of the reported run.
+  if (!scopesOf(undisturbed).some((each) => each.hasSleptAfter(key))) return run(schedule);
+  const known = schedule.backgroundOperations ?? [];
+  const repeated = await withBackgroundWork({ ...schedule, backgroundOperations: [...known, key] }, run);
+  return { ...repeated, schedule: { ...repeated.schedule, backgroundOperations: known } };
 }

@@ -108,7 +108,6 @@ export function failureOf(run: Run, deployment: TestDeployment, context: Failure
     ...hints,
     run.omission,
     run.reordering,
-    run.backgroundDoubt,
     ...run.hints,
     schedule.faults.some(({ kind }) => kind === "lag") && STALE_READ,
     run.omission === undefined &&

@@ -13,7 +13,7 @@ const DOUBTS = {
   waited:
     "The body failed after it had waited for a long stall, pause or outage or a late restart, but it also fails if it only waits that long, so the run proves nothing. Let the test's own tokens and deadlines outlast the wait of up to 70 minutes, or limit stalls with the option stall.",
   shared:
-    "A call awaited the promise of another call that a fault had crashed or delayed, so the run proves nothing. All simulated processes share a module variable, such as a cached promise of a token, but real processes would each make their own request. Fill that cache with a call in cluster.withoutFaults(...), or create it inside the function.",
+    "A call awaited the promise of another call that a fault had crashed or delayed, so the run proves nothing. All simulated processes share a module variable, but real processes would each make their own request. If the promise is meant to prevent a second write, that is a bug; use an idempotency key or a lock in a store. If it caches a read, fill that cache with a call in cluster.withoutFaults(...).",
   false: "The body returned false, but only an error fails a run. Use an assertion, such as expect(...).",
 } as const;
 
@@ -38,7 +38,6 @@ export function runDoubts(deployment: TestDeployment): (run: Run) => void {
     const kind =
       run.inconclusive ?? ("value" in run.outcome && run.outcome.value === false ? "false" : undefined);
     if (kind !== undefined) once(reportDoubt, DOUBTS[kind], true);
-    if (run.backgroundDoubt !== undefined && !hasFailed(run)) once(reportDoubt, run.backgroundDoubt, true);
     // A body that checks only the replies of its calls is right not to wait, so this is never an error.
     if (run.passedEarly) once((text) => console.warn(text), PASSED_EARLY, true);
     // A correct lease may need a fast heartbeat, so the warning about a shortened fault is never an error.

@@ -86,8 +86,6 @@ export interface Run extends RunWithWrappers {
   readonly overloads: readonly string[];
   /** See `stuckIn`. */
   readonly stuckCallbacks: readonly string[];
-  /** The warning of `withBackgroundWork`. */
-  readonly backgroundDoubt?: string;
   /** See `Escapes.hasWatched`. */
   readonly hasWatched: boolean;
   /** See `Escapes.unfoundedWarnings`. */
@@ -209,7 +207,7 @@ function attempt(
   const cluster = new SimulatedCluster(deployment, schedule);
   const { monitor, running, callErrors, doubts, services, faults } = cluster;
   services.isInLongFault = () => running.simulation.nowNanos < faults.longEndNanos;
-  monitor.trace!.allowsBackground = schedule.allowsBackground === true;
+  monitor.trace!.backgroundOperations = schedule.backgroundOperations ?? [];
   services.callbacks.bypass = bypass;
   services.callbacks.prefersOriginals = deployment.runsOnce === true;
   if (deployment.runsOnce && deployment.options.replay === undefined)

@@ -35,8 +35,10 @@ export function* activate(
   scope.nowNanos = nowNanos;
   const activation = new Activation(scope);
   const traced = tracedCall();
-  if (traced !== undefined) traced.scope = scope;
-  scope.mayAbandon = traced?.mayAbandon ?? false;
+  if (traced !== undefined) {
+    traced.scope = scope;
+    scope.backgroundOperations = traced.trace.backgroundOperations;
+  }
   let end: Outcome | undefined;
   activation.drive(root(activation), (outcome) => {
     end = outcome;

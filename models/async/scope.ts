@@ -56,6 +56,8 @@ export function switchScope(scope: Scope | undefined): void {
 /** An operation whose promise the code has received. */
 interface Promised {
   readonly name: string;
+  /** Counts the operations of the scope. */
+  readonly number: number;
   readonly site: Site;
   isAwaited: boolean;
   isSettled: boolean;
@@ -114,14 +116,21 @@ export class Scope {
   hasResumedOther = false;
   /** Whether the code has returned without awaiting one of its operations. */
   hasLeftOperation = false;
-  /** Names an operation that was still running when the code returned, although a helper was awaiting it. */
-  backgroundOperation: string | undefined;
+  /** The key of an operation that was still running when the code returned, although a helper was awaiting it. */
+  openOperation: string | undefined;
+  /** The keys of the operations that the code may leave running, because they belong to a background loop. */
+  backgroundOperations: readonly string[] = [];
   /** The first bug, such as a `TypeError`, inside an `AggregateError` that the code did not catch. */
   hiddenBug: unknown;
   /** Rejects the promise of each open operation. */
   private readonly rejections = new Set<(error: Error) => void>();
   /** Set by `unwind`. */
   private refusalsLeft: number | undefined;
+  private started = 0;
+  /** The operation whose successful reply has begun the current turn. */
+  private replied: Promised | undefined;
+  /** The operations after whose reply the code has set a timer or has slept. */
+  private readonly paced = new Set<Promised>();
   private wasConcurrent = false;
   private failure: { readonly error: unknown } | undefined;
   private readonly inbox: (() => void)[] = [];
@@ -170,6 +179,21 @@ export class Scope {
   noteWakeUp(): void {
     this.mayAbandon ||=
       this.timers.nextNanos !== undefined || [...this.unfinished].some(({ isSettled }) => !isSettled);
+  }
+
+  /** Call it when the code sets a timer or starts a sleep. */
+  noteSleep(): void {
+    if (this.replied !== undefined && this.paced.size < PACED_MAX) this.paced.add(this.replied);
+  }
+
+  /** Whether the code has slept after the reply to this operation, as a loop that renews a lease does. */
+  hasSleptAfter(key: string): boolean {
+    return this.paced.values().some((each) => this.keyOf(each) === key);
+  }
+
+  /** Identifies an operation across the runs of a test. */
+  private keyOf({ name, number }: Promised): string {
+    return `${this.who} ${number} ${name}`;
   }
 
   get isWaiting(): boolean {
@@ -267,7 +291,7 @@ export class Scope {
     try {
       sandbox!.run(this, callback);
     } finally {
-      running = undefined;
+      running = this.replied = undefined;
     }
     sandbox!.afterRun();
   }
@@ -295,7 +319,8 @@ export class Scope {
     site: Site,
     begin: (settle: (outcome: Outcome) => void) => void,
   ): Promise<Value> {
-    const promised: Promised = { name, site, isAwaited: false, isSettled: false };
+    const promised: Promised = { name, number: ++this.started, site, isAwaited: false, isSettled: false };
+    if (name === "sleep") this.noteSleep();
     this.unfinished.add(promised);
     this.latest = site;
     let settle!: (outcome: Outcome) => void;
@@ -309,7 +334,10 @@ export class Scope {
           this.settled++;
           if (promised.isAwaited) this.unfinished.delete(promised);
           if (name === "sleep") this.noteWakeUp();
-          if (!("error" in outcome)) return resolve(outcome.value as Value);
+          if (!("error" in outcome)) {
+            this.replied = promised;
+            return resolve(outcome.value as Value);
+          }
           // The code may now skip the `await` of another operation, as it skips any other statement.
           this.unfinished.clear();
           this.mayAbandon = true;
@@ -324,9 +352,11 @@ export class Scope {
   expectAwaited(): void {
     const unfinished = [...this.unfinished];
     const ignored = unfinished.find(({ isAwaited }) => !isAwaited);
-    const open = this.mayAbandon ? undefined : unfinished.find(({ isSettled }) => !isSettled);
+    const open = this.mayAbandon
+      ? undefined
+      : unfinished.find((each) => !each.isSettled && !this.backgroundOperations.includes(this.keyOf(each)));
     this.hasLeftOperation = (ignored ?? open) !== undefined;
-    if (ignored === undefined) this.backgroundOperation = open?.name;
+    if (ignored === undefined) this.openOperation = open && this.keyOf(open);
     if (ignored !== undefined)
       this.misuse(`never awaits ${ignored.name}(...); add the missing "await"`, ignored.site);
     else if (open !== undefined)
@@ -349,6 +379,8 @@ export class Scope {
 export const RUN_IS_OVER = "the run of this call is over";
 /** Stops unwinding code that retries forever. */
 const REFUSALS_MAX = 100;
+/** Bounds the memory of a call that polls forever. Only the first round of a background loop matters. */
+const PACED_MAX = 100;
 
 const NOTHING_SHARED =
-  "Calls run in separate processes, so they cannot share a promise or a lock through a module variable, and they cannot wait for real I/O, import() or Node's thread pool, which crypto.subtle and zlib use. A limiter or a mutex in a module variable is shared by all simulated processes, and a crashed call never releases it; create it inside the function. In a test, you can fill a cache of promises with a call in cluster.withoutFaults(...)";
+  "Calls run in separate processes, so they cannot share a promise or a lock through a module variable, and they cannot wait for real I/O, import() or Node's thread pool, which crypto.subtle and zlib use. A limiter or a mutex in a module variable is shared by all simulated processes, and a crashed call never releases it; create it inside the function. If the promise only caches a read, a test can fill that cache with a call in cluster.withoutFaults(...)";

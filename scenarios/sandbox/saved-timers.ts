@@ -45,6 +45,12 @@ export function simulateRealTimer(scope: Scope, real: RealTimer): boolean {
         if (value) twin.close();
       },
     },
+    unref: {
+      value() {
+        twin.unref();
+        return real;
+      },
+    },
     refresh: {
       value() {
         twin.refresh();

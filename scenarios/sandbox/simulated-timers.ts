@@ -4,14 +4,17 @@ import timers from "node:timers";
 import timerPromises from "node:timers/promises";
 import { promisify } from "node:util";
 import { runningScope, type Scope } from "../../models/async/scope.ts";
-import { tracedCall } from "../../models/system/operations/trace.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
 import { immediateNanos } from "./immediates.ts";
 import type { AnyFunction, Patches } from "./patches.ts";
 import { TimerCallback } from "./timer-callback.ts";
+import { originOf } from "./timer-origin.ts";
 
-/** The pending timers that code has converted to a number, as it may before it clears them. */
-const numbered = new WeakMap<Scope, SimulatedTimeout[]>();
+/**
+ * The timers that code has converted to a number, as it may before it clears them. In a test, all calls share the list of the run's heir,
+ * because one may clear another's timer. In a scenario, each call has its own list, so that its replay gives the same numbers.
+ */
+const numbered = new WeakMap<Heir | Scope, SimulatedTimeout[]>();
 
 /** The real timers for which a simulated twin fires (saved-timers.ts). Clearing one also clears its twin. */
 export const twinned: Set<object> = new Set();
@@ -49,9 +52,8 @@ export class SimulatedTimeout {
     this.#scope = scope;
     this.#nanos = nanos;
     this.#repeats = repeats;
-    // A stack trace would slow down a scenario, and a loop of immediates.
-    const needsSite = nanos >= MILLISECOND && (tracedCall() !== undefined || scope.afterEnd !== undefined);
-    this.#callback = new TimerCallback(callback, this, given, needsSite);
+    this.#callback = new TimerCallback(callback, this, given, originOf(scope, callback));
+    scope.noteSleep();
     this.#fire = () => {
       // The timer must not fire in a second loop.
       if (this.#heir !== undefined) this.#cancel();
@@ -113,6 +115,7 @@ export class SimulatedTimeout {
   }
 
   unref(): this {
+    this.#callback.isUnrefed = true;
     if (!this.#repeats) this.#callback.lingerIfHarmless();
     return this;
   }
@@ -122,8 +125,8 @@ export class SimulatedTimeout {
   }
 
   [Symbol.toPrimitive](): number {
-    const known = numbered.get(this.#scope) ?? [];
-    numbered.set(this.#scope, known);
+    const known = numbered.get(heir ?? this.#scope) ?? [];
+    numbered.set(heir ?? this.#scope, known);
     return known.includes(this) ? known.indexOf(this) + 1 : known.push(this);
   }
 }
@@ -202,7 +205,7 @@ export function simulateTimers(patches: Patches): void {
         else if (twinned.has(timer)) real(timer);
         else if (typeof timer !== "object") {
           const id = Number(timer);
-          numbered.get(scope)?.[id - 1]?.close();
+          numbered.get(heir ?? scope)?.[id - 1]?.close();
           if ([...twinned].some((each) => Number(each) === id)) real(timer);
         }
       });

@@ -6,35 +6,20 @@
 
 import { AsyncResource } from "node:async_hooks";
 import { type Timer, Timers } from "../../models/async/timers.ts";
-import {
-  captureSite,
-  isInPromiseExecutor,
-  isOfLibrary,
-  outsideFilesOf,
-  type Site,
-} from "../../models/system/user-code/source-line.ts";
+import { captureSite, isOfLibrary, outsideFilesOf } from "../../models/system/user-code/source-line.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { AnyFunction } from "./patches.ts";
+import type { TimerOrigin } from "./timer-origin.ts";
 
-/** Matches the source of `() => (cachedNow = 0)` and of `function () { this.isOpen = false; }`, also if it is minified. */
-const ONLY_ASSIGNS = /^(\(\)\s*=>|function\s*\(\))[\s({]*(this\.#?)?[\w$]+\s*=\s*(void 0|!?[\w$]+)[\s;)}]*$/;
-
-/** Matches the source of a single statement such as `() => reject(new Error("late"))` or `() => controller.abort()`. */
-const ONLY_SETTLES = /^[^;]*(resolve|reject|abort)\w*\([^;]*[\s;}]*$/i;
-/** Enough for a library's frames between the timer and the user's code. */
-const FRAMES = 16;
+/** Matches the source of `() => (cachedNow = 0)` and of `function close() { this.isOpen = false; }`, also if it is minified. */
+const ONLY_ASSIGNS =
+  /^(\(\)\s*=>|function[\s\w$]*\(\))[\s({]*(this\.#?)?[\w$]+\s*=\s*(void 0|!?[\w$]+)[\s;)}]*$/;
 
 const lingering = new Timers();
 
 /** Runs the lingering callbacks that were due before this time. One that is due now may still run in its own call. */
 export function runLingering(nowNanos: Nanos): void {
   while ((lingering.nextNanos ?? Infinity) < nowNanos) lingering.takeDue(nowNanos)!.callback();
-}
-
-/** The functions that resolve and reject a promise are native and have no name. */
-function settles(callback: AnyFunction): boolean {
-  const source = Function.prototype.toString.call(callback);
-  return source === "function () { [native code] }" ? callback.name === "" : ONLY_SETTLES.test(source);
 }
 
 /** As in Node, the callback sees every `AsyncLocalStorage` as it was when the timer was set. */
@@ -45,24 +30,29 @@ export class TimerCallback extends AsyncResource {
   clearedNanos: Nanos | undefined;
   /** Whether the callback runs even if its call has ended. */
   lingers = false;
-  /** The code that has set the timer. It is known only if the timer belongs to a traced call and may do more than resume code. */
-  readonly site: Site | undefined;
+  isUnrefed = false;
+  readonly origin: TimerOrigin | undefined;
   private entry: Timer | undefined;
   private readonly callback: AnyFunction;
   private readonly self: object;
   private readonly given: readonly unknown[];
 
-  constructor(callback: AnyFunction, self: object, given: readonly unknown[], needsSite: boolean) {
+  constructor(
+    callback: AnyFunction,
+    self: object,
+    given: readonly unknown[],
+    origin: TimerOrigin | undefined,
+  ) {
     super("SimulatedTimeout", { requireManualDestroy: true });
-    this.site = needsSite && !settles(callback) ? captureSite(FRAMES) : undefined;
+    this.origin = origin;
     this.callback = callback;
     this.self = self;
     this.given = given;
   }
 
-  /** Whether the timer seems to be a sleep or a deadline, which does nothing but resume waiting code. */
-  get onlyResumes(): boolean {
-    return this.site === undefined || isInPromiseExecutor(this.site);
+  /** Whether the timer may be meant to outlive its call. Any other timer is a sleep or a deadline, which only resumes waiting code. */
+  get mayOutlive(): boolean {
+    return this.origin?.mayOutlive(this.isUnrefed) ?? false;
   }
 
   setDue(dueNanos: Nanos | undefined): void {

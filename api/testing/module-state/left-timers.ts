@@ -6,18 +6,14 @@
 import type { Scope } from "../../../models/async/scope.ts";
 import type { Timer } from "../../../models/async/timers.ts";
 import type { OperationTrace, TracedCall } from "../../../models/system/operations/trace.ts";
-import { outsideFilesOf, sourceLineOf } from "../../../models/system/user-code/source-line.ts";
 import type { TimerCallback } from "../../../scenarios/sandbox/timer-callback.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
 
 const FIRE = "fire the timers of an ended call";
 
-function lost({ who }: Scope, { site }: TimerCallback): string {
-  const library = /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(outsideFilesOf(site!)[0] ?? "")?.[1];
-  const place = [library, sourceLineOf(site!)].filter(Boolean).join(", ");
-  return `A timer that ${who} had set${place && ` (${place})`} never fired, because a function's timers end with its call. If the timer expires a cache or resets other state in a module variable, set the option keepsTimers to true. Otherwise set it to false.`;
-}
+const lost = ({ who }: Scope, place: string): string =>
+  `A timer that ${who} had set${place && ` (${place})`} never fired, because a function's timers end with its call. If the timer expires a cache or resets other state in a module variable, set the option keepsTimers to true. Otherwise set it to false.`;
 
 const refused = ({ who, refused }: Scope): string =>
   `A timer of ${who} called ${refused}(...) after that function had ended, so the request was never sent. Await that work in the function.`;
@@ -70,8 +66,8 @@ export class LeftTimers {
       timers.flatMap(({ dueNanos, source }) => {
         const timer = source as TimerCallback | undefined;
         if (timer === undefined || dueNanos >= Math.min(nanos, timer.clearedNanos ?? Infinity)) return [];
-        const isHarmless = hasCrashed(call) || timer.lingers || this.isOfFake(timer) || timer.onlyResumes;
-        return isHarmless ? [] : lost(call.scope as Scope, timer);
+        const isHarmless = hasCrashed(call) || timer.lingers || this.isOfFake(timer) || !timer.mayOutlive;
+        return isHarmless ? [] : lost(call.scope as Scope, timer.origin!.place);
       }),
     );
     return [...new Set(texts)];
@@ -97,7 +93,7 @@ export class LeftTimers {
     scope.nowNanos = Math.max(scope.nowNanos, this.simulation.nowNanos);
     const timer = scope.timers.takeDue(scope.nowNanos);
     const source = timer?.source as TimerCallback | undefined;
-    if (source !== undefined && !(scope.afterEnd === "crashed" && source.onlyResumes))
+    if (source !== undefined && (scope.afterEnd !== "crashed" || source.mayOutlive))
       scope.runAfterEnd(timer!.callback);
     this.schedule(scope);
   }

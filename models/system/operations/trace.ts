@@ -55,8 +55,8 @@ export class OperationTrace {
   readonly clock: { readonly nowNanos: Nanos };
   /** The user's operation that made each request. */
   readonly owners = new WeakMap<object, TracedOperation>();
-  /** Whether async functions may return while background work is waiting for an operation. */
-  allowsBackground = false;
+  /** See `Scope.backgroundOperations`. */
+  backgroundOperations: readonly string[] = [];
   /** Called when the async code of an execution ends, and again when the execution itself ends. */
   onCodeEnd: ((call: TracedCall) => void) | undefined;
   private readonly calls = new Map<string, TracedCall>();
@@ -124,17 +124,13 @@ export class TracedCall {
   /** The `Scope` of an async function. */
   scope: object | undefined;
   readonly endListeners: Set<() => void> = new Set();
-  private readonly trace: OperationTrace;
+  readonly trace: OperationTrace;
 
   constructor(trace: OperationTrace, method: string, number: number, request: number) {
     this.trace = trace;
     this.method = method;
     this.number = number;
     this.request = request;
-  }
-
-  get mayAbandon(): boolean {
-    return this.trace.allowsBackground;
   }
 
   end(status: "completed" | "died"): void {

@@ -50,13 +50,6 @@ export const outsideFilesOf = ({ stack }: Site): string[] =>
     .flatMap((line) => frameOf(line)?.file ?? [])
     .filter(isOutside);
 
-/** Whether the innermost code outside Node.js and bokisim is the executor of a `new Promise`, or has called a function that has one. */
-export function isInPromiseExecutor({ stack }: Site): boolean {
-  const lines = String(stack).split("\n");
-  const first = lines.findIndex((line) => isOutside(frameOf(line)?.file ?? "node:"));
-  return lines.slice(0, first < 0 ? undefined : first + 2).some((line) => line.includes("at new Promise "));
-}
-
 /** Returns the frames of a stack trace from the innermost one in the user's code, or none if there is none. */
 export function framesOfUser({ stack }: Site): string[] {
   const lines = String(stack).split("\n");

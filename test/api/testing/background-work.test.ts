@@ -9,7 +9,6 @@ import { failureOf } from "./failures.ts";
 
 beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
 afterEach(() => void vi.restoreAllMocks());
-const warnings = () => console.warn.mock.calls.flat();
 
 const db = external("db", () => ({
   writes: 0,
@@ -42,6 +41,15 @@ const FORGOTTEN = {
   "a plain helper": async (request) => void (await request()),
   "a helper that wraps its error": (request) =>
     request().catch((cause) => Promise.reject(new Error("not saved", { cause }))),
+  "a helper that ignores its error": (request) => request().catch(ignore),
+  "a list of requests": (request) => Promise.allSettled([request(), request()]),
+  "a helper that sleeps after its request": (request) => request().then(() => sleep(1)),
+  async "a loop that never stops"(request) {
+    for (;;)
+      await request()
+        .catch(ignore)
+        .then(() => sleep(5000));
+  },
   "a helper that retries": (request) => pRetry(request, { retries: 2 }),
   async "a helper that retries and then gives up silently"(request) {
     await request().catch(() => sleep(100).then(request).catch(ignore));
@@ -72,48 +80,42 @@ const programs = fc.record({
   seed: fc.nat(100),
 });
 
-test(
-  "a delayed request of background work causes a warning, but a forgotten await an error",
-  {
-    timeout: 0,
-  },
-  () =>
-    fc.assert(
-      fc.asyncProperty(programs, async ({ kind, source, faults, seed }) => {
-        console.warn.mockClear();
-        const f = functionWith({ ...DELIBERATE, ...FORGOTTEN }[kind], source);
-        const error = await checkEveryFault({ f }, tolerant, { faults, seed }).then(
-          () => "none",
-          ({ message }) => message,
-        );
-        if (kind in DELIBERATE)
-          expect([error, warnings()]).toEqual([
-            "none",
-            expect.arrayContaining([expect.stringContaining("deliberate background work")]),
-          ]);
-        else expect(error).toMatch(/^f (returned while .* was still running|has an unhandled rejection)/);
-      }),
-      { seed: 1, numRuns: Number(process.env.BACKGROUND_RUNS ?? 24) },
-    ),
+test("a background loop may lose a delayed request, but a forgotten await is an error", { timeout: 0 }, () =>
+  fc.assert(
+    fc.asyncProperty(programs, async ({ kind, source, faults, seed }) => {
+      const f = functionWith({ ...DELIBERATE, ...FORGOTTEN }[kind], source);
+      const error = await checkEveryFault({ f }, tolerant, { faults, seed, strict: true }).then(
+        () => "none",
+        ({ message }) => message,
+      );
+      expect(error).toMatch(
+        kind in DELIBERATE ? /^none$/ : /^f (returned while .* was still running|has an unhandled rejection)/,
+      );
+    }),
+    { seed: 1, numRuns: Number(process.env.BACKGROUND_RUNS ?? 30) },
+  ),
 );
 
 const heartbeat = DELIBERATE["a loop that ignores errors"];
 
-test("a request that is in flight without any fault is still an error", () =>
-  expect(runOnce({ f: async () => void (async () => db.renew().catch(ignore))() }, tolerant)).rejects.toThrow(
-    "returned while db.renew(...) was still running",
-  ));
+test("a loop's request that is in flight without any fault is an error", () =>
+  expect(
+    runOnce({ f: async () => void heartbeat(() => db.renew(), { aborted: false }) }, tolerant),
+  ).rejects.toThrow("returned while db.renew(...) was still running"));
 
-test("strict makes the warning an error, and its remedy works", async () => {
-  const [f, options] = [functionWith(heartbeat), { faults: ["stall"], strict: true }];
-  await expect(checkEveryFault({ f }, tolerant, options)).rejects.toThrow(/background work.*strict/);
-  await checkEveryFault({ f: (context) => Promise.race([f(context)]) }, tolerant, options);
-  expect(warnings()).toEqual([]);
+test("one function's loop does not excuse the forgotten await of another", async () => {
+  const functions = { f: functionWith(heartbeat), g: async () => void FORGOTTEN["a plain helper"](db.renew) };
+  const body = (cluster) => cluster.call("f").then(() => cluster.call("g"));
+  await expect(runOnce(functions, body, { replay: "seed 1, v3, stall after f#1.1" })).rejects.toThrow(
+    "g returned while db.renew(...) was still running",
+  );
 });
 
-test("a failure mentions the abandoned work, and its replay fails in the same way", async () => {
+test("the run with the abandoned request gets a verdict, and its replay gets the same", async () => {
   let hasRenewed = false;
-  const f = functionWith((request) => request().then(() => (hasRenewed = true), ignore));
+  const f = functionWith((request, signal) =>
+    heartbeat(() => request().then(() => (hasRenewed = true)), signal),
+  );
   async function body(cluster) {
     hasRenewed = false;
     await cluster.call("f");
@@ -121,5 +123,5 @@ test("a failure mentions the abandoned work, and its replay fails in the same wa
   }
   const { message, replay } = await failureOf(checkEveryFault({ f }, body, { faults: ["stall"] }));
   for (const each of [message, (await failureOf(runOnce({ f }, body, { replay }))).message])
-    expect(each).toMatch(/^expected false to be true.*abandoned the code/s);
+    expect(each).toMatch(/^expected false to be true/);
 });

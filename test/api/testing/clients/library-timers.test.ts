@@ -79,6 +79,7 @@ test("an entry of lru-cache expires on time, whatever happens to the calls that 
 
 test.each([
   [true, "node_modules/cache", "setTimeout(() => (isSet = true), 5).unref()"],
+  [true, "node_modules/cache", "setTimeout(function reset () { isSet = true }, 5).unref()"],
   [true, "node_modules/cache", "setTimeout(function(){isSet=!0},5).unref()"],
   [true, "node_modules/cache", "setTimeout(() => { isSet = true; }, 5).unref().refresh()"],
   [false, "node_modules/cache", "clearTimeout(setTimeout(() => (isSet = true), 5).unref())"],

@@ -1,6 +1,7 @@
 /** The timers that are pending when their call ends. The oracle is the age of a cache's entry. */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { compileFunction } from "node:vm";
 import { TTLCache } from "@isaacs/ttlcache";
 import { checkEveryFault, external, runOnce, workflow } from "bokisim/testing";
 import fc from "fast-check";
@@ -35,6 +36,17 @@ const CACHES = {
       clearTimeout(timer);
       timer = setTimeout(() => keys.clear(), keys.add("key") && ttl);
     }
+    return { set, has: () => keys.has("key") };
+  },
+  "a timeout that an executor sets, and whose ID is a number"(ttl) {
+    const keys = new Set();
+    let id = 0;
+    const set = () =>
+      new Promise((resolve) => {
+        clearTimeout(id);
+        id = Number(setTimeout(() => keys.delete("key"), keys.add("key") && ttl));
+        resolve();
+      });
     return { set, has: () => keys.has("key") };
   },
   "a chain of timeouts"(ttl) {
@@ -140,6 +152,7 @@ async function twice(cluster) {
 }
 
 const idle = () => {};
+const inLibrary = (code) => compileFunction(code, [], { filename: "/app/node_modules/delay/index.js" });
 
 test.each([
   ["a sleep", () => void new Promise((done) => setTimeout(done, 500))],
@@ -147,6 +160,11 @@ test.each([
   ["a deadline in an executor", () => void new Promise((_, no) => setTimeout(() => no(1), 500)).catch(idle)],
   ["a deadline of withResolvers", () => setTimeout(Promise.withResolvers().resolve, 500)],
   ["an abort", (controller = new AbortController()) => setTimeout(() => controller.abort(), 500)],
+  [
+    "a bound abort",
+    (controller = new AbortController()) => setTimeout(controller.abort.bind(controller), 500),
+  ],
+  ["a library's timer that keeps the process alive", inLibrary("setTimeout(() => this.flush(), 500)")],
   ["AbortSignal.timeout", () => AbortSignal.timeout(500)],
   ["a cleared timer", () => clearInterval(setInterval(idle, 500))],
   ["a timer that is due after the last call", () => setTimeout(idle, 60_000)],
@@ -177,6 +195,18 @@ test.each([
   expect(message.split("\n").filter((line) => line.includes("never fired"))).toEqual(texts);
 });
 
+const DELAY =
+  "const end = Promise.withResolvers(), go = end.resolve; setTimeout(() => go(), 500); return end.promise;";
+
+test("a library's saved setTimeout sets a timer that causes a warning too", async () => {
+  const start = compileFunction("saved(() => {}, 500).unref()", ["saved"], {
+    filename: "/node_modules/cache/a.js",
+  });
+  const saved = setTimeout;
+  await runOnce({ f: async () => start(saved) }, twice);
+  expect(warnings()).toEqual([expect.stringContaining("(cache, left-timers.test.ts:")]);
+});
+
 test("a kept timer neither resumes a crashed call nor lets it reach a fake", async () => {
   const seen = [];
   async function f() {
@@ -185,7 +215,8 @@ test("a kept timer neither resumes a crashed call nor lets it reach a fake", asy
       db.touch();
       throw new Error("this process is dead");
     }, 500);
-    await Promise.all([db.ping(), sleep(500).then(() => seen.push("resumed"))]);
+    const sleeps = [sleep(500), inLibrary(DELAY)()].map((each) => each.then(() => seen.push("resumed")));
+    await Promise.all([db.ping(), ...sleeps]);
   }
   const body = (cluster) => cluster.call("f").catch(() => cluster.sleep("1s"));
   await runOnce({ f }, body, { keepsTimers: true, replay: "seed 1, v3, crash after f#1.1" });
