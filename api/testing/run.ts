@@ -188,11 +188,13 @@ async function runUntilLearnt(
   let mayRelease = hasAbandoned();
   for (let repeats = 0; repeats < REPEATS_MAX; repeats++) {
     const known = deployment.learnt.size;
-    const { run, stuck } = await inSandbox(() => attempt(deployment, body, schedule, workMax, bypass));
-    const sharesResult = stuck !== undefined && (await releaseAbandoned(stuck));
-    if (stuck !== undefined && mayRelease) mayRelease = false;
-    else if (deployment.learnt.size === known)
-      return sharesResult && run.monitor.injected.length > 0 ? { ...run, inconclusive: "shared" } : run;
+    const { run, isStuck } = await inSandbox(() => {
+      const { run, scopes, isStuck } = attempt(deployment, body, schedule, workMax, bypass);
+      const isExcused = isStuck && releaseAbandoned(scopes) && run.monitor.injected.length > 0;
+      return { run: isExcused ? { ...run, inconclusive: "shared" as const } : run, isStuck };
+    });
+    if (isStuck && mayRelease) mayRelease = false;
+    else if (deployment.learnt.size === known) return run;
   }
   throw new Error("the methods of an external service have other names in every run; give it a fixed name");
 }
@@ -203,7 +205,7 @@ function attempt(
   schedule: Schedule,
   workMax: number,
   bypass: Bypass,
-): { run: Run; stuck: Scope | undefined } {
+): { run: Run; scopes: Scope[]; isStuck: boolean } {
   const cluster = new SimulatedCluster(deployment, schedule);
   const { monitor, running, callErrors, doubts, services, faults } = cluster;
   services.isInLongFault = () => running.simulation.nowNanos < faults.longEndNanos;
@@ -261,8 +263,7 @@ function attempt(
   if ("error" in end.outcome) services.fills.noteFailure();
   const scopes = monitor.trace!.executions.flatMap((each) => (each.scope as Scope | undefined) ?? []);
   noteAbandoned(scopes);
-  const stuck = scopes.find((each) => each.isStuck);
-  const isStuck = stuck !== undefined;
+  const isStuck = scopes.some((each) => each.isStuck);
   services.lists.check();
   services.remedies.isStuck = isStuck;
   // A `runOnce` that passes must not be repeated, because its body may count calls in an outer variable.
@@ -322,7 +323,8 @@ function attempt(
       mayHaveNodeStyle: services.callsWithCallbacks.some(isIgnored),
       overloads: overloadsIn(services.predictedCalls, deployment, "error" in end.outcome),
     },
-    stuck,
+    scopes,
+    isStuck,
   };
 }
 

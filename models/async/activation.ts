@@ -37,7 +37,7 @@ export function* activate(
   const traced = tracedCall();
   if (traced !== undefined) {
     traced.scope = scope;
-    scope.backgroundOperations = traced.trace.backgroundOperations;
+    scope.loops.allowed = traced.trace.backgroundOperations;
   }
   let end: Outcome | undefined;
   activation.drive(root(activation), (outcome) => {

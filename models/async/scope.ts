@@ -12,6 +12,7 @@ import type { Outcome } from "../system/operations/trace.ts";
 import { aggregatedBugIn, innermostBug } from "../system/user-code/error-details.ts";
 import { atSite, captureSite, type Site } from "../system/user-code/source-line.ts";
 import { userCodeError } from "../system/user-code/user-code-error.ts";
+import { BackgroundLoops, type NumberedOperation } from "./background-loops.ts";
 import { Timers } from "./timers.ts";
 
 /** The part that depends on Node.js (scenarios/sandbox/). Its globals act on `runningScope()`. */
@@ -54,10 +55,7 @@ export function switchScope(scope: Scope | undefined): void {
 }
 
 /** An operation whose promise the code has received. */
-interface Promised {
-  readonly name: string;
-  /** Counts the operations of the scope. */
-  readonly number: number;
+interface Promised extends NumberedOperation {
   readonly site: Site;
   isAwaited: boolean;
   isSettled: boolean;
@@ -95,6 +93,7 @@ export class Scope {
   /** Names the code in messages. */
   readonly who: string;
   readonly timers: Timers = new Timers();
+  readonly loops: BackgroundLoops;
   nowNanos: Nanos = 0;
   /** Whether other scopes see the values that this code sets with `AsyncLocalStorage.enterWith` before its first `await`. */
   sharesContext = false;
@@ -102,7 +101,7 @@ export class Scope {
   isOver = false;
   /** Set if a test lets the timers fire after the code has ended. A crashed call's timers must not reach a fake. */
   afterEnd: "ended" | "crashed" | undefined;
-  /** The first operation that such a timer has tried to start. */
+  /** The first operation that a timer has tried to start after the code had ended. */
   refused: string | undefined;
   /** Whether a race, a timer or an error may have made the code stop waiting for an operation on purpose. */
   mayAbandon = false;
@@ -116,21 +115,14 @@ export class Scope {
   hasResumedOther = false;
   /** Whether the code has returned without awaiting one of its operations. */
   hasLeftOperation = false;
-  /** The key of an operation that was still running when the code returned, although a helper was awaiting it. */
-  openOperation: string | undefined;
-  /** The keys of the operations that the code may leave running, because they belong to a background loop. */
-  backgroundOperations: readonly string[] = [];
   /** The first bug, such as a `TypeError`, inside an `AggregateError` that the code did not catch. */
   hiddenBug: unknown;
   /** Rejects the promise of each open operation. */
   private readonly rejections = new Set<(error: Error) => void>();
   /** Set by `unwind`. */
   private refusalsLeft: number | undefined;
+  /** The number of operations that have begun. */
   private started = 0;
-  /** The operation whose successful reply has begun the current turn. */
-  private replied: Promised | undefined;
-  /** The operations after whose reply the code has set a timer or has slept. */
-  private readonly paced = new Set<Promised>();
   private wasConcurrent = false;
   private failure: { readonly error: unknown } | undefined;
   private readonly inbox: (() => void)[] = [];
@@ -140,6 +132,7 @@ export class Scope {
 
   constructor(who: string, createStream: () => RandomStream) {
     this.who = who;
+    this.loops = new BackgroundLoops(who);
     this.createStream = createStream;
   }
 
@@ -179,21 +172,6 @@ export class Scope {
   noteWakeUp(): void {
     this.mayAbandon ||=
       this.timers.nextNanos !== undefined || [...this.unfinished].some(({ isSettled }) => !isSettled);
-  }
-
-  /** Call it when the code sets a timer or starts a sleep. */
-  noteSleep(): void {
-    if (this.replied !== undefined && this.paced.size < PACED_MAX) this.paced.add(this.replied);
-  }
-
-  /** Whether the code has slept after the reply to this operation, as a loop that renews a lease does. */
-  hasSleptAfter(key: string): boolean {
-    return this.paced.values().some((each) => this.keyOf(each) === key);
-  }
-
-  /** Identifies an operation across the runs of a test. */
-  private keyOf({ name, number }: Promised): string {
-    return `${this.who} ${number} ${name}`;
   }
 
   get isWaiting(): boolean {
@@ -291,7 +269,8 @@ export class Scope {
     try {
       sandbox!.run(this, callback);
     } finally {
-      running = this.replied = undefined;
+      running = undefined;
+      this.loops.replied = undefined;
     }
     sandbox!.afterRun();
   }
@@ -320,7 +299,7 @@ export class Scope {
     begin: (settle: (outcome: Outcome) => void) => void,
   ): Promise<Value> {
     const promised: Promised = { name, number: ++this.started, site, isAwaited: false, isSettled: false };
-    if (name === "sleep") this.noteSleep();
+    if (name === "sleep") this.loops.noteSleep();
     this.unfinished.add(promised);
     this.latest = site;
     let settle!: (outcome: Outcome) => void;
@@ -335,7 +314,7 @@ export class Scope {
           if (promised.isAwaited) this.unfinished.delete(promised);
           if (name === "sleep") this.noteWakeUp();
           if (!("error" in outcome)) {
-            this.replied = promised;
+            this.loops.replied = promised;
             return resolve(outcome.value as Value);
           }
           // The code may now skip the `await` of another operation, as it skips any other statement.
@@ -354,9 +333,9 @@ export class Scope {
     const ignored = unfinished.find(({ isAwaited }) => !isAwaited);
     const open = this.mayAbandon
       ? undefined
-      : unfinished.find((each) => !each.isSettled && !this.backgroundOperations.includes(this.keyOf(each)));
+      : unfinished.find((each) => !each.isSettled && !this.loops.mayLeave(each));
     this.hasLeftOperation = (ignored ?? open) !== undefined;
-    if (ignored === undefined) this.openOperation = open && this.keyOf(open);
+    if (ignored === undefined) this.loops.open = open;
     if (ignored !== undefined)
       this.misuse(`never awaits ${ignored.name}(...); add the missing "await"`, ignored.site);
     else if (open !== undefined)
@@ -379,8 +358,6 @@ export class Scope {
 export const RUN_IS_OVER = "the run of this call is over";
 /** Stops unwinding code that retries forever. */
 const REFUSALS_MAX = 100;
-/** Bounds the memory of a call that polls forever. Only the first round of a background loop matters. */
-const PACED_MAX = 100;
 
 const NOTHING_SHARED =
   "Calls run in separate processes, so they cannot share a promise or a lock through a module variable, and they cannot wait for real I/O, import() or Node's thread pool, which crypto.subtle and zlib use. A limiter or a mutex in a module variable is shared by all simulated processes, and a crashed call never releases it; create it inside the function. If the promise only caches a read, a test can fill that cache with a call in cluster.withoutFaults(...)";

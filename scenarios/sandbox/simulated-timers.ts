@@ -11,8 +11,8 @@ import { TimerCallback } from "./timer-callback.ts";
 import { originOf } from "./timer-origin.ts";
 
 /**
- * The timers that code has converted to a number, as it may before it clears them. In a test, all calls share the list of the run's heir,
- * because one may clear another's timer. In a scenario, each call has its own list, so that its replay gives the same numbers.
+ * The timers that code has converted to a number, as it may before it clears them. In a test, the key is the run's `Heir`,
+ * because one call may clear another's timer. In a scenario, each call has its own list, so that its replay gives the same numbers.
  */
 const numbered = new WeakMap<Heir | Scope, SimulatedTimeout[]>();
 
@@ -53,7 +53,7 @@ export class SimulatedTimeout {
     this.#nanos = nanos;
     this.#repeats = repeats;
     this.#callback = new TimerCallback(callback, this, given, originOf(scope, callback));
-    scope.noteSleep();
+    scope.loops.noteSleep();
     this.#fire = () => {
       // The timer must not fire in a second loop.
       if (this.#heir !== undefined) this.#cancel();

@@ -14,13 +14,13 @@ import {
 } from "../../models/system/user-code/source-line.ts";
 import type { AnyFunction } from "./patches.ts";
 
-/** These match a callback's name and source. A deadline may also remove its request from a map, so `FAILS` comes first. */
+/** These patterns match a callback's name and source. A deadline may also remove its request from a map, so `FAILS` comes first. */
 const FAILS = /\b(reject|abort)\b/;
 const REMOVES = /\bdelete\b|\.clear\(/;
-/** A promise's own functions are native and have no name. */
+/** The second alternative matches the `resolve` function of a promise, which is native and has no name. */
 const RESOLVES = /\bresolve\b|^ function \(\) \{ \[native code\] \}$/;
 
-/** Enough for a library's frames between the timer and the user's code. */
+/** The depth of a stack trace. The frames of Node.js and of a library come before the user's. */
 const FRAMES = 30;
 
 /** The code that has set a timer. Its stack trace is formatted only if the timer is still pending when its call ends. */

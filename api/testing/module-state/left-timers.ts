@@ -1,6 +1,6 @@
 /**
  * Handles the timers that are still pending when their call ends. A real process would fire them, and a cache in a module variable
- * needs that. Tests may rely on their end, so they fire only with the option `keepsTimers`, and otherwise can cause a warning.
+ * needs that. A test may expect these timers never to fire, so they fire only with the option `keepsTimers`, and otherwise can cause a warning.
  */
 
 import type { Scope } from "../../../models/async/scope.ts";
@@ -47,18 +47,19 @@ export class LeftTimers {
 
   /** A lost timer can hide a bug only from a function that runs after the timer was due. */
   get warnings(): string[] {
-    if (this.areKept) return this.ended.flatMap((scope) => (scope.refused ? refused(scope) : []));
+    if (this.areKept) return this.refusals;
     return this.lostBefore(this.trace.entries.findLast(({ call }) => call.scope !== undefined)?.atNanos ?? 0);
   }
 
   /** Any lost timer may explain a failure, because the body can read the module's state too. */
   get hints(): string[] {
-    return this.areKept ? this.warnings : this.lostBefore(this.simulation.nowNanos);
+    return this.areKept ? this.refusals : this.lostBefore(this.simulation.nowNanos);
   }
 
-  /** The calls whose code has returned or thrown. A real process would also lose the timers of a crashed call. */
-  private get ended(): Scope[] {
-    return [...this.pending.keys()].flatMap((call) => (hasCrashed(call) ? [] : (call.scope as Scope)));
+  /** A crashed call gets no warning, because a real process would not send its requests either. */
+  private get refusals(): string[] {
+    const scopes = [...this.pending.keys()].map((call) => call.scope as Scope);
+    return [...new Set(scopes.filter((each) => each.afterEnd === "ended" && each.refused).map(refused))];
   }
 
   private lostBefore(nanos: Nanos): string[] {

@@ -55,7 +55,7 @@ export class OperationTrace {
   readonly clock: { readonly nowNanos: Nanos };
   /** The user's operation that made each request. */
   readonly owners = new WeakMap<object, TracedOperation>();
-  /** See `Scope.backgroundOperations`. */
+  /** The keys of the operations that async functions may leave running. See `BackgroundLoops`. */
   backgroundOperations: readonly string[] = [];
   /** Called when the async code of an execution ends, and again when the execution itself ends. */
   onCodeEnd: ((call: TracedCall) => void) | undefined;

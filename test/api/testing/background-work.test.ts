@@ -50,6 +50,17 @@ const FORGOTTEN = {
         .catch(ignore)
         .then(() => sleep(5000));
   },
+  async "a helper that sleeps after each of its attempts"(request) {
+    for (let isDone = false; !isDone; await sleep(1)) isDone = await request().then(() => true, ignore);
+  },
+  async "a helper that sleeps, and reports its error with a request"(request) {
+    await request()
+      .then(
+        () => sleep(1),
+        async () => request(),
+      )
+      .catch(ignore);
+  },
   "a helper that retries": (request) => pRetry(request, { retries: 2 }),
   async "a helper that retries and then gives up silently"(request) {
     await request().catch(() => sleep(100).then(request).catch(ignore));
@@ -92,16 +103,22 @@ test("a background loop may lose a delayed request, but a forgotten await is an 
         kind in DELIBERATE ? /^none$/ : /^f (returned while .* was still running|has an unhandled rejection)/,
       );
     }),
-    { seed: 1, numRuns: Number(process.env.BACKGROUND_RUNS ?? 30) },
+    { seed: 1, numRuns: Number(process.env.BACKGROUND_RUNS ?? 40) },
   ),
 );
 
 const heartbeat = DELIBERATE["a loop that ignores errors"];
 
-test("a loop's request that is in flight without any fault is an error", () =>
-  expect(
-    runOnce({ f: async () => void heartbeat(() => db.renew(), { aborted: false }) }, tolerant),
-  ).rejects.toThrow("returned while db.renew(...) was still running"));
+test("a loop's request that is in flight without any fault is an error, and the body runs once", async () => {
+  const f = async () => {
+    const stop = new AbortController();
+    void heartbeat(() => db.renew(), stop.signal);
+    stop.abort();
+  };
+  const body = vi.fn(tolerant);
+  await expect(runOnce({ f }, body)).rejects.toThrow("returned while db.renew(...) was still running");
+  expect(body).toHaveBeenCalledOnce();
+});
 
 test("one function's loop does not excuse the forgotten await of another", async () => {
   const functions = { f: functionWith(heartbeat), g: async () => void FORGOTTEN["a plain helper"](db.renew) };

@@ -173,6 +173,17 @@ test.each([
   expect(warnings()).toEqual([]);
 });
 
+test.each([undefined, true])(
+  "with keepsTimers %s, a later call can clear a timer by its ID",
+  async (keepsTimers) => {
+    let [id, hasFired] = [0, false];
+    const f = async () =>
+      void (id ? clearTimeout(id) : (id = Number(setTimeout(() => (hasFired = true), 500))));
+    await runOnce({ f }, (cluster) => cluster.call("f").then(() => twice(cluster)), { keepsTimers });
+    expect([hasFired, warnings()]).toEqual([false, []]);
+  },
+);
+
 test("the heartbeat of a call that a fault has ended causes no warning", async () => {
   async function withHeartbeat(work) {
     const timer = setInterval(idle, 500);

@@ -113,12 +113,22 @@ test("strict makes the warning an error, and its remedy works", async () => {
   await expect(checkRetriedCharge({ strict: true }, true)).rejects.toThrow("expected 2 to be less than 2");
 });
 
-test("calls that share a promise without any fault still fail", async () => {
-  let token = null;
-  const f = async () => (token ??= api.token());
-  function body(cluster) {
-    token = null;
-    return Promise.all([cluster.call("f"), cluster.call("f")]);
-  }
-  await expect(checkEveryFault({ f }, body)).rejects.toThrow(/cannot share a promise.*withoutFaults/);
+test.each(["0ms", "5ms"])(
+  "calls that start %s apart fail if they share a promise without any fault",
+  async (gap) => {
+    let token = null;
+    const f = async () => (token ??= api.token());
+    function body(cluster) {
+      token = null;
+      return Promise.all([cluster.call("f"), cluster.sleep(gap).then(() => cluster.call("f"))]);
+    }
+    await expect(checkEveryFault({ f }, body, { faults: [] })).rejects.toThrow(
+      /cannot share a promise.*withoutFaults/,
+    );
+  },
+);
+
+test("concurrent searches do not release each other's calls too early", async () => {
+  const failures = await Promise.all([1, 2, 3].map((seed) => failureOf(checkRetriedCharge({ seed }))));
+  expect(failures.filter(({ message }) => message.includes("cannot share"))).toEqual([]);
 });
