@@ -60,6 +60,7 @@ const RULES: Readonly<Record<keyof OptionNames<SearchOptions>, Rule>> = {
   strict: BOOLEAN,
   collect: BOOLEAN,
   keepsTimers: BOOLEAN,
+  allowsBackgroundWork: BOOLEAN,
   runs: integerFrom(1),
 };
 

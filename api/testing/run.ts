@@ -9,7 +9,6 @@ import { sourceLineOf } from "../../models/system/user-code/source-line.ts";
 import { inSandbox } from "../../scenarios/sandbox/sandbox.ts";
 import { streamFor } from "../../sim/random/streams.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import { withBackgroundWork } from "./background-work.ts";
 import { clusterOf } from "./cluster.ts";
 import type { TestDeployment } from "./deployment.ts";
 import { KEEPS_ORDER, type OrderedRun, withProgramOrder } from "./fakes/call-order.ts";
@@ -109,15 +108,6 @@ export function runBody(
   schedule: Schedule,
   workMax = Infinity,
 ): Promise<Run> {
-  return withBackgroundWork(schedule, (each) => runWithCorrections(deployment, body, each, workMax));
-}
-
-function runWithCorrections(
-  deployment: TestDeployment,
-  body: Body,
-  schedule: Schedule,
-  workMax: number,
-): Promise<Run> {
   const { learnt, options } = deployment;
   const isDisturbed = schedule.faults.length > 0 || schedule.hasDelays;
   if (schedule.keepsOrder) learnt.set(KEEPS_ORDER, []);
@@ -209,7 +199,6 @@ function attempt(
   const cluster = new SimulatedCluster(deployment, schedule);
   const { monitor, running, callErrors, doubts, services, faults } = cluster;
   services.isInLongFault = () => running.simulation.nowNanos < faults.longEndNanos;
-  monitor.trace!.backgroundOperations = schedule.backgroundOperations ?? [];
   services.callbacks.bypass = bypass;
   services.callbacks.prefersOriginals = deployment.runsOnce === true;
   if (deployment.runsOnce && deployment.options.replay === undefined)

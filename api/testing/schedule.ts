@@ -40,8 +40,6 @@ export interface Schedule {
   readonly relaysObjects?: boolean;
   /** Whether a replay gives fakes their own objects in place of stand-ins, as its search did. See `HandedBack`. */
   readonly givesOriginals?: boolean;
-  /** The operations that functions may leave running. They have no text, because a replay finds them again. See `withBackgroundWork`. */
-  readonly backgroundOperations?: readonly string[];
   readonly faults: readonly OperationFault[];
   /** The waits of the body end no earlier than this. Such a run is only compared with another, and has no text. */
   readonly waits?: WaitEnds;

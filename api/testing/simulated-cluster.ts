@@ -133,6 +133,7 @@ export class SimulatedCluster implements Activity {
     });
     this.restarts = new Restarts(simulation, this.monitor.trace!, workflows, () => this.faults.isDisturbed);
     this.services = new Services(simulation, this.monitor, deployment.learnt, schedule);
+    this.monitor.trace!.allowsBackgroundWork = options.allowsBackgroundWork === true;
     this.leftTimers = new LeftTimers(simulation, this.monitor.trace!, options.keepsTimers, (timer) =>
       this.services.timerHints.has(timer),
     );

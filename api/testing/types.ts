@@ -124,6 +124,11 @@ export interface TestOptions {
    * they end with the call, and a lost timer can cause a warning. `false` omits that warning.
    */
   readonly keepsTimers?: boolean;
+  /**
+   * Lets a function return while a helper is waiting for an operation, as a loop that renews a lease may. The helper is abandoned.
+   * By default, this is reported as a missing `await`.
+   */
+  readonly allowsBackgroundWork?: boolean;
   /** Overrides fields of the cluster's scenario, like `--set`: `["cluster.nodes=3"]`. */
   readonly set?: readonly string[];
   /** Determines all latencies and random numbers. Default: 1. */

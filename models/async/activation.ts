@@ -37,7 +37,7 @@ export function* activate(
   const traced = tracedCall();
   if (traced !== undefined) {
     traced.scope = scope;
-    scope.loops.allowed = traced.trace.backgroundOperations;
+    scope.allowsBackgroundWork = traced.trace.allowsBackgroundWork;
   }
   let end: Outcome | undefined;
   activation.drive(root(activation), (outcome) => {

@@ -12,7 +12,6 @@ import type { Outcome } from "../system/operations/trace.ts";
 import { aggregatedBugIn, innermostBug } from "../system/user-code/error-details.ts";
 import { atSite, captureSite, type Site } from "../system/user-code/source-line.ts";
 import { userCodeError } from "../system/user-code/user-code-error.ts";
-import { BackgroundLoops, type NumberedOperation } from "./background-loops.ts";
 import { Timers } from "./timers.ts";
 
 /** The part that depends on Node.js (scenarios/sandbox/). Its globals act on `runningScope()`. */
@@ -55,7 +54,8 @@ export function switchScope(scope: Scope | undefined): void {
 }
 
 /** An operation whose promise the code has received. */
-interface Promised extends NumberedOperation {
+interface Promised {
+  readonly name: string;
   readonly site: Site;
   isAwaited: boolean;
   isSettled: boolean;
@@ -93,7 +93,6 @@ export class Scope {
   /** Names the code in messages. */
   readonly who: string;
   readonly timers: Timers = new Timers();
-  readonly loops: BackgroundLoops;
   nowNanos: Nanos = 0;
   /** Whether other scopes see the values that this code sets with `AsyncLocalStorage.enterWith` before its first `await`. */
   sharesContext = false;
@@ -105,6 +104,8 @@ export class Scope {
   refused: string | undefined;
   /** Whether a race, a timer or an error may have made the code stop waiting for an operation on purpose. */
   mayAbandon = false;
+  /** Whether a test has declared that the code may return while a helper is waiting for an operation. */
+  allowsBackgroundWork = false;
   /** The latest operation, which locates a mistake that has no line of its own. */
   latest: Site = {};
   /** The number of operations that have ended. */
@@ -121,8 +122,6 @@ export class Scope {
   private readonly rejections = new Set<(error: Error) => void>();
   /** Set by `unwind`. */
   private refusalsLeft: number | undefined;
-  /** The number of operations that have begun. */
-  private started = 0;
   private wasConcurrent = false;
   private failure: { readonly error: unknown } | undefined;
   private readonly inbox: (() => void)[] = [];
@@ -132,7 +131,6 @@ export class Scope {
 
   constructor(who: string, createStream: () => RandomStream) {
     this.who = who;
-    this.loops = new BackgroundLoops(who);
     this.createStream = createStream;
   }
 
@@ -195,22 +193,6 @@ export class Scope {
     return this.refusalsLeft < REFUSALS_MAX;
   }
 
-  /**
-   * Unwinds code whose run is over, and fires its timers. Returns whether it has handled the errors of its open operations and then
-   * stopped. A helper whose `await` was forgotten passes its error on, which is an unhandled rejection.
-   */
-  stopsCleanly(): boolean {
-    this.failure = undefined;
-    this.unwind();
-    for (let turns = 0; this.timers.nextNanos !== undefined; turns++) {
-      if (turns === REFUSALS_MAX) return false;
-      this.nowNanos = this.timers.nextNanos;
-      const { callback, source } = this.timers.takeDue(this.nowNanos)!;
-      if (source !== undefined) this.turn(callback);
-    }
-    return this.failure === undefined && this.refusalsLeft === REFUSALS_MAX;
-  }
-
   /** Calls async code, and later `done` with its outcome. */
   start(code: () => unknown, done: (outcome: Outcome) => void): void {
     const end = (outcome: Outcome): void => {
@@ -270,7 +252,6 @@ export class Scope {
       sandbox!.run(this, callback);
     } finally {
       running = undefined;
-      this.loops.replied = undefined;
     }
     sandbox!.afterRun();
   }
@@ -298,8 +279,7 @@ export class Scope {
     site: Site,
     begin: (settle: (outcome: Outcome) => void) => void,
   ): Promise<Value> {
-    const promised: Promised = { name, number: ++this.started, site, isAwaited: false, isSettled: false };
-    if (name === "sleep") this.loops.noteSleep();
+    const promised: Promised = { name, site, isAwaited: false, isSettled: false };
     this.unfinished.add(promised);
     this.latest = site;
     let settle!: (outcome: Outcome) => void;
@@ -313,10 +293,7 @@ export class Scope {
           this.settled++;
           if (promised.isAwaited) this.unfinished.delete(promised);
           if (name === "sleep") this.noteWakeUp();
-          if (!("error" in outcome)) {
-            this.loops.replied = promised;
-            return resolve(outcome.value as Value);
-          }
+          if (!("error" in outcome)) return resolve(outcome.value as Value);
           // The code may now skip the `await` of another operation, as it skips any other statement.
           this.unfinished.clear();
           this.mayAbandon = true;
@@ -331,16 +308,16 @@ export class Scope {
   expectAwaited(): void {
     const unfinished = [...this.unfinished];
     const ignored = unfinished.find(({ isAwaited }) => !isAwaited);
-    const open = this.mayAbandon
-      ? undefined
-      : unfinished.find((each) => !each.isSettled && !this.loops.mayLeave(each));
+    const open =
+      this.mayAbandon || this.allowsBackgroundWork
+        ? undefined
+        : unfinished.find(({ isSettled }) => !isSettled);
     this.hasLeftOperation = (ignored ?? open) !== undefined;
-    if (ignored === undefined) this.loops.open = open;
     if (ignored !== undefined)
       this.misuse(`never awaits ${ignored.name}(...); add the missing "await"`, ignored.site);
     else if (open !== undefined)
       this.misuse(
-        `returned while ${open.name}(...) was still running; add the missing "await" to the code that calls it, or return Promise.race([result]) to abandon background work`,
+        `returned while ${open.name}(...) was still running; add the missing "await" to the code that calls it. To abandon background work on purpose, return Promise.race([result]), or set the option allowsBackgroundWork, which applies to the functions of a test`,
         open.site,
       );
   }

@@ -53,7 +53,6 @@ export class SimulatedTimeout {
     this.#nanos = nanos;
     this.#repeats = repeats;
     this.#callback = new TimerCallback(callback, this, given, originOf(scope, callback));
-    scope.loops.noteSleep();
     this.#fire = () => {
       // The timer must not fire in a second loop.
       if (this.#heir !== undefined) this.#cancel();

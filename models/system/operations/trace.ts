@@ -55,8 +55,8 @@ export class OperationTrace {
   readonly clock: { readonly nowNanos: Nanos };
   /** The user's operation that made each request. */
   readonly owners = new WeakMap<object, TracedOperation>();
-  /** The keys of the operations that async functions may leave running. See `BackgroundLoops`. */
-  backgroundOperations: readonly string[] = [];
+  /** Whether async functions may return while a helper is waiting for an operation. */
+  allowsBackgroundWork = false;
   /** Called when the async code of an execution ends, and again when the execution itself ends. */
   onCodeEnd: ((call: TracedCall) => void) | undefined;
   private readonly calls = new Map<string, TracedCall>();
