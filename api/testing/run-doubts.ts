@@ -12,8 +12,6 @@ const DOUBTS = {
   busy: "A run with a long stall, pause or outage or a late restart was abandoned, because a function, a fake or the body kept polling, or a node stayed down. Poll less often, or limit stalls with the option stall.",
   waited:
     "The body failed after it had waited for a long stall, pause or outage or a late restart, but it also fails if it only waits that long, so the run proves nothing. Let the test's own tokens and deadlines outlast the wait of up to 70 minutes, or limit stalls with the option stall.",
-  shared:
-    "A call awaited the promise of another call that a fault had crashed or delayed, so the run proves nothing. All simulated processes share a module variable, but real processes would each make their own request. If the promise is meant to prevent a second write, that is a bug; use an idempotency key or a lock in a store. If it caches a read, fill that cache with a call in cluster.withoutFaults(...).",
   false: "The body returned false, but only an error fails a run. Use an assertion, such as expect(...).",
 } as const;
 

@@ -55,10 +55,10 @@ export interface Run extends RunWithWrappers {
   /** Whether the run replaces an abandoned one, and has a shorter fault. See `withShortenedFault`. */
   readonly isShortened?: boolean;
   /**
-   * Why a run with a fault proves nothing: the body did not wait for a long fault's end, the run never idled, the wait alone causes
-   * the error, or a call awaited a promise that it shares with the faulted call.
+   * Why an error with a long fault proves nothing: the body did not wait for the fault's end, the run never idled, or the
+   * wait alone causes the error.
    */
-  readonly inconclusive: "early" | "busy" | "waited" | "shared" | undefined;
+  readonly inconclusive: "early" | "busy" | "waited" | undefined;
   readonly waits: WaitEnds;
   /** Describes a re-execution of a workflow that has ended without all the steps of another execution. */
   readonly omission: string | undefined;
@@ -178,11 +178,8 @@ async function runUntilLearnt(
   let mayRelease = hasAbandoned();
   for (let repeats = 0; repeats < REPEATS_MAX; repeats++) {
     const known = deployment.learnt.size;
-    const { run, isStuck } = await inSandbox(() => {
-      const { run, scopes, isStuck } = attempt(deployment, body, schedule, workMax, bypass);
-      const isExcused = isStuck && releaseAbandoned(scopes) && run.monitor.injected.length > 0;
-      return { run: isExcused ? { ...run, inconclusive: "shared" as const } : run, isStuck };
-    });
+    const { run, isStuck } = await inSandbox(() => attempt(deployment, body, schedule, workMax, bypass));
+    if (isStuck) await releaseAbandoned();
     if (isStuck && mayRelease) mayRelease = false;
     else if (deployment.learnt.size === known) return run;
   }
@@ -195,7 +192,7 @@ function attempt(
   schedule: Schedule,
   workMax: number,
   bypass: Bypass,
-): { run: Run; scopes: Scope[]; isStuck: boolean } {
+): { run: Run; isStuck: boolean } {
   const cluster = new SimulatedCluster(deployment, schedule);
   const { monitor, running, callErrors, doubts, services, faults } = cluster;
   services.isInLongFault = () => running.simulation.nowNanos < faults.longEndNanos;
@@ -312,7 +309,6 @@ function attempt(
       mayHaveNodeStyle: services.callsWithCallbacks.some(isIgnored),
       overloads: overloadsIn(services.predictedCalls, deployment, "error" in end.outcome),
     },
-    scopes,
     isStuck,
   };
 }

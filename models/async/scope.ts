@@ -98,7 +98,7 @@ export class Scope {
   sharesContext = false;
   /** Set when the code has ended. Callbacks that are still pending never run. */
   isOver = false;
-  /** Set if a test lets the timers fire after the code has ended. A crashed call's timers must not reach a fake. */
+  /** How the call has ended. It is set only with the test option `keepsTimers`. A crashed call's timers must not reach a fake. */
   afterEnd: "ended" | "crashed" | undefined;
   /** The first operation that a timer has tried to start after the code had ended. */
   refused: string | undefined;
@@ -178,9 +178,9 @@ export class Scope {
 
   /**
    * Fails the open operations of code whose run is over, and those that it then starts. Its `finally` blocks run at
-   * last, and release what it holds in a module variable. Returns whether any code has tried to start another operation.
+   * last, and release what it holds in a module variable.
    */
-  unwind(rejections: Iterable<(error: Error) => void> = this.rejections): boolean {
+  unwind(rejections: Iterable<(error: Error) => void> = this.rejections): void {
     this.refusalsLeft = REFUSALS_MAX;
     running = this;
     try {
@@ -190,7 +190,6 @@ export class Scope {
     } finally {
       running = undefined;
     }
-    return this.refusalsLeft < REFUSALS_MAX;
   }
 
   /** Calls async code, and later `done` with its outcome. */

@@ -11,7 +11,7 @@ import { TimerCallback } from "./timer-callback.ts";
 import { originOf } from "./timer-origin.ts";
 
 /**
- * The timers that code has converted to a number, as it may before it clears them. In a test, the key is the run's `Heir`,
+ * The timers that code has converted to a number, as it may before it clears them. In a test, all calls of a run share one list,
  * because one call may clear another's timer. In a scenario, each call has its own list, so that its replay gives the same numbers.
  */
 const numbered = new WeakMap<Heir | Scope, SimulatedTimeout[]>();

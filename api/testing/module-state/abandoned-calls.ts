@@ -1,6 +1,7 @@
 /** Releases the locks and promises that crashed or unfinished calls have left in module variables, which outlive a simulated process. */
 
-import { type Scope, watchHandovers } from "../../../models/async/scope.ts";
+import type { Scope } from "../../../models/async/scope.ts";
+import { inSandbox } from "../../../scenarios/sandbox/sandbox.ts";
 
 /** Each abandoned call keeps the memory of its whole run alive. */
 const ABANDONED_MAX = 32;
@@ -16,17 +17,10 @@ export const hasAbandoned = (): boolean => abandoned.length > 0;
 
 /**
  * Frees the slots of limiters and the mutexes that abandoned calls hold, as the end of a real process would. It runs
- * their `catch` and `finally` blocks, so it is only the last resort for a run that is stuck. Call it in the sandbox of that run,
- * before a concurrent test can release the same calls.
- *
- * Returns whether the stuck call was only waiting for the result of an abandoned call, such as a cached promise of a token. Such a call
- * now ends with the other call's error. A call that was waiting for a lock would start an operation instead.
+ * their `catch` and `finally` blocks, so it is only the last resort for a run that is stuck.
  */
-export function releaseAbandoned(scopesOfRun: readonly Scope[]): boolean {
-  let hasEnded = false;
-  watchHandovers(({ scope }) => (hasEnded ||= scope.isStuck && scopesOfRun.includes(scope)));
-  const withOperations = abandoned.filter((scope) => scope.unwind());
-  watchHandovers(undefined);
-  abandoned = [];
-  return hasEnded && !withOperations.some((scope) => scopesOfRun.includes(scope));
-}
+export const releaseAbandoned = (): Promise<void> =>
+  inSandbox(() => {
+    for (const scope of abandoned) scope.unwind();
+    abandoned = [];
+  });

@@ -89,7 +89,7 @@ export class LeftTimers {
       this.simulation.at(Math.max(nextNanos, this.simulation.nowNanos), FIRE, scope);
   }
 
-  /** A module variable survives a simulated crash, so its timers must too. Only those that would resume the crashed code end. */
+  /** A module variable survives a simulated crash, so its timers must too. A crashed call loses only its sleeps and deadlines. */
   private fire(scope: Scope): void {
     scope.nowNanos = Math.max(scope.nowNanos, this.simulation.nowNanos);
     const timer = scope.timers.takeDue(scope.nowNanos);
