@@ -22,6 +22,7 @@ import { isIgnored, mistakenIn, stuckIn } from "./fakes/node-callbacks.ts";
 import { overloadsIn } from "./fakes/overloads.ts";
 import { withServices } from "./fakes/services.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state/abandoned-calls.ts";
+import { IdPools } from "./module-state/id-pools.ts";
 import type { Schedule } from "./schedule.ts";
 import { SimulatedCluster } from "./simulated-cluster.ts";
 import type { Cluster } from "./types.ts";
@@ -206,6 +207,7 @@ function attempt(
   const scope = new Scope("the test", () => streamFor(schedule.seed, "test"));
   // The body may set up a value for its functions, as a hook of the test runner can.
   scope.sharesContext = true;
+  const pools = new IdPools(deployment.learnt);
   let end: Ending;
   let omission: string | undefined;
   let interruptedFake = true;
@@ -216,7 +218,7 @@ function attempt(
         services.stored.watchPromises(services.scope);
         services.contextReads.watchStorages();
       }
-      const ending = execute(cluster, scope, body, workMax);
+      const ending = pools.watchDuring(() => execute(cluster, scope, body, workMax));
       interruptedFake = services.runningMethods > 0;
       return ending;
     });
@@ -246,7 +248,7 @@ function attempt(
   if (schedule.faults.length === 0) deployment.awaitedSignatures ??= new Set();
   for (const entry of mistakenIn(services.callsWithCallbacks, deployment, "error" in end.outcome))
     deployment.learnt.set(entry, []);
-  if ("error" in end.outcome) services.fills.noteFailure();
+  if ("error" in end.outcome) for (const each of [services.fills, pools]) each.noteFailure();
   const scopes = monitor.trace!.executions.flatMap((each) => (each.scope as Scope | undefined) ?? []);
   noteAbandoned(scopes);
   const isStuck = scopes.some((each) => each.isStuck);

@@ -91,9 +91,17 @@ function simulateDateFormats(patches: Patches): void {
   });
 }
 
+let onFill: ((bytes: Uint8Array) => void) | undefined;
+
+/** The listener gets each buffer of random bytes before the simulated code does, and may change it. */
+export function watchRandomBytes(listener: typeof onFill): void {
+  onFill = listener;
+}
+
 function fill<View extends ArrayBufferView>({ random }: Scope, view: View): View {
   const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
   for (let i = 0; i < bytes.length; i++) bytes[i] = random.below(256);
+  onFill?.(bytes);
   return view;
 }
 

@@ -1,5 +1,55 @@
 /** Tolerates the pools of random IDs that libraries keep in module variables, and that outlive a run. */
 
+import { captureSite, isOfLibrary, outsideFilesOf } from "../../../models/system/user-code/source-line.ts";
+import { watchRandomBytes } from "../../../scenarios/sandbox/simulated-values.ts";
+import { streamFor } from "../../../sim/random/streams.ts";
+import type { TestDeployment } from "../deployment.ts";
+
+/** The entry of `learnt` that gives each pool bytes which no earlier pool has had. */
+const RENEWS_POOLS = "pools of random IDs get new bytes";
+/** Keys, salts and single IDs are shorter than this, so a library that requests this many random bytes is probably filling a pool. */
+const POOL_BYTES_MIN = 128;
+
+/** The first bytes of every pool that a run of this process has filled. */
+const filled = new Set<string>();
+
+/**
+ * Runs with the same seed get the same random bytes. A run can therefore use up a pool that an earlier run has filled, refill it with
+ * the same bytes, and get duplicate IDs. If such a run fails, the test repeats it with other bytes.
+ */
+export class IdPools {
+  private readonly learnt: TestDeployment["learnt"];
+  private hasRepeated = false;
+
+  constructor(learnt: IdPools["learnt"]) {
+    this.learnt = learnt;
+  }
+
+  watchDuring<Value>(run: () => Value): Value {
+    watchRandomBytes((bytes) => this.noteBytes(bytes));
+    try {
+      return run();
+    } finally {
+      watchRandomBytes(undefined);
+    }
+  }
+
+  noteFailure(): void {
+    if (this.hasRepeated) this.learnt.set(RENEWS_POOLS, []);
+  }
+
+  private noteBytes(bytes: Uint8Array): void {
+    if (bytes.length < POOL_BYTES_MIN || !isOfLibrary(outsideFilesOf(captureSite())[0] ?? "")) return;
+    const start = (): string => bytes.subarray(0, 16).join();
+    this.hasRepeated ||= filled.has(start());
+    if (filled.has(start()) && this.learnt.has(RENEWS_POOLS)) {
+      const random = streamFor(filled.size, "renewed pool");
+      for (let i = 0; i < bytes.length; i++) bytes[i] = random.below(256);
+    }
+    filled.add(start());
+  }
+}
+
 /**
  * Whether two lines of a trace differ only in words that look like random IDs. Libraries such as nanoid take them from a
  * pool that an earlier run has filled. A counter changes only digits or a few characters.
