@@ -9,6 +9,7 @@ import { type FurtherRun, furtherRuns, interleaving, retryPairs, type TriedFault
 import { judgedByWaiting } from "./long-wait.ts";
 import { differOnlyInIds } from "./module-state/id-pools.ts";
 import { expectOptions } from "./options.ts";
+import { followRetries } from "./retry-chains.ts";
 import { type Body, type Run, runBody } from "./run.ts";
 import { runDoubts } from "./run-doubts.ts";
 import { parseSchedule, type Schedule } from "./schedule.ts";
@@ -22,6 +23,7 @@ const SINGLE_RUNS_MAX = 2_000;
 const RUNS_MIN = 80;
 const FURTHER_RUNS_MIN = 18;
 const RETRY_PAIRS_MAX = 40;
+const RETRY_CHAIN_RUNS_MAX = 24;
 /** By default, concurrent calls get this many interleavings without faults. A large test gets as many as fit in `work`. */
 const RACES = { min: 20, max: 78, work: 100_000 } as const;
 /** During a long fault, a run may do this much more work than three runs without faults. */
@@ -116,12 +118,16 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
     doubtOnce(result);
     if (!hasFailed(result)) return result;
     const smallest = await shrunk(result, run, hasSeveralCalls);
+    const context = { subject: `Run ${counts.runs} failed`, hasReplay: true };
+    // A failed run may have left a module in a state that fails every later run, so that shrinking has removed the real cause.
+    if (
+      smallest !== result &&
+      smallest.schedule.faults.length === 0 &&
+      hasFailed(await run(baseline.schedule))
+    )
+      throw failureOf(result, deployment, { ...context, hasLeftState: true });
     const difference = differenceOf(smallest, await run(smallest.schedule), differOnlyInIds);
-    throw failureOf(smallest, deployment, {
-      subject: `Run ${counts.runs} failed`,
-      hasReplay: true,
-      difference,
-    });
+    throw failureOf(smallest, deployment, { ...context, difference });
   }
   const racedSeeds = new Set<number>();
   async function attemptFurther({ kind, schedule }: FurtherRun): Promise<void> {
@@ -149,12 +155,22 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
     );
     return coverage();
   }
+  const runsBeforeChains = counts.runs;
+  // Only a test that allows an outage tolerates more failures than its code has retries. The chains get 10% of a given budget.
+  const chainRunsMax = space.hasOutages
+    ? Math.min(RETRY_CHAIN_RUNS_MAX, Math.floor(((options.runs ?? Infinity) - counts.runs) / 10))
+    : 0;
+  await followRetries(requests, tried, async (faults) => {
+    if (counts.runs - runsBeforeChains >= chainRunsMax) return undefined;
+    counts.pairs++;
+    return (await attempt({ ...baseline.schedule, faults })).monitor.requests;
+  });
   // These pairs leave half of a given budget to the other runs.
   const pairsMax = Math.min(RETRY_PAIRS_MAX, Math.floor(((options.runs ?? Infinity) - counts.runs) / 2));
   const reserved = retryPairs(space, tried).slice(0, pairsMax);
   runsMax =
     options.runs === undefined
-      ? Math.max(RUNS_MIN - reserved.length, counts.runs + FURTHER_RUNS_MIN)
+      ? Math.max(RUNS_MIN - reserved.length + counts.runs - runsBeforeChains, counts.runs + FURTHER_RUNS_MIN)
       : options.runs - reserved.length;
   const mayVary = hasSeveralCalls || baseline.mayVary;
   const isEndless = mayVary || options.runs !== undefined;

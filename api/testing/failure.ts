@@ -33,6 +33,17 @@ const CALL_FAILED =
 
 const errorOf = ({ outcome }: Run): unknown => ("error" in outcome ? outcome.error : undefined);
 
+/** The characters that an excerpt shows on each side of a difference. */
+const EXCERPT_LENGTH = 60;
+
+/** Shows the place where two long lines begin to differ. */
+function excerpts(first: string, second: string): string {
+  let at = 0;
+  while (at < first.length && first[at] === second[at]) at++;
+  const part = (text: string): string => text.slice(Math.max(0, at - EXCERPT_LENGTH), at + EXCERPT_LENGTH);
+  return `They differ here:\n  first:  ...${part(first)}...\n  second: ...${part(second)}...\n`;
+}
+
 /** Returns a description of the first difference between two runs of one schedule, if there is one. */
 export function differenceOf(
   first: Run,
@@ -48,7 +59,9 @@ export function differenceOf(
   for (let i = 0; i < Math.max(one.length, other.length); i++) {
     if (one[i] !== undefined && other[i] !== undefined && isAlike(contentOf(one[i]!), contentOf(other[i]!)))
       continue;
-    return `  first:  ${shown(one[i])}\n  second: ${shown(other[i])}\n${STATE_SURVIVES}`;
+    const lines = `  first:  ${shown(one[i])}\n  second: ${shown(other[i])}\n`;
+    const isCutOff = shown(one[i]) === shown(other[i]);
+    return `${lines}${isCutOff ? excerpts(contentOf(one[i]!), contentOf(other[i]!)) : ""}${STATE_SURVIVES}`;
   }
   if ("error" in first.outcome === "error" in second.outcome) return undefined;
   const ending = (run: Run): string =>
@@ -62,6 +75,8 @@ export interface FailureContext {
   /** Whether to print the option that replays the run. */
   readonly hasReplay: boolean;
   readonly difference?: string | undefined;
+  /** Whether the run without faults, which passed at first, has failed since. */
+  readonly hasLeftState?: boolean;
 }
 
 /** Returns the option that repeats a run, without the faults that the run never reached. */
@@ -117,6 +132,8 @@ export function failureOf(run: Run, deployment: TestDeployment, context: Failure
     faults.length > 0 && errorOf(run) instanceof OperationError && CALL_FAILED,
     context.difference &&
       `The same run behaved differently when it was repeated, so a replay may too:\n${context.difference}`,
+    context.hasLeftState &&
+      `The run without faults passed at first, but now fails too, so this case was not shrunk. ${STATE_SURVIVES}`,
     context.hasReplay && `To run only this case, add the option ${replayOf(run, deployment)}.`,
   ];
   return withExplanation(errorOf(run), sections.filter(Boolean).join("\n\n"));

@@ -39,6 +39,7 @@ export interface FaultSpace {
   /** The search only samples the failures of nodes, and the long faults of other lengths and at reads. */
   readonly nodeFaults: readonly OperationFault[];
   readonly otherLengths: readonly OperationFault[];
+  readonly hasOutages: boolean;
   /** Returns the faults of ordinary length at these requests. */
   faultsAt(requests: readonly IssuedRequest[]): OperationFault[];
 }
@@ -163,6 +164,7 @@ export function faultSpaceOf(
     needed: required.findLastIndex(isNeeded) + 1,
     nodeFaults: has("node") ? singleFaults(ofFunctions, NODE_FAULTS) : [],
     otherLengths: points.flatMap((each) => longAt(each, isUsersEffect(each) ? MEDIUM_NANOS : LONG_NANOS)),
+    hasOutages: has("outage"),
     faultsAt,
   };
 }

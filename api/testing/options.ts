@@ -85,19 +85,26 @@ export function expectOptions(who: string, body: unknown, options: SearchOptions
   }
 }
 
+const SERVICE_RULES: Readonly<Record<keyof ExternalOptions, Rule>> = {
+  changesArguments: BOOLEAN,
+  singleConnection: BOOLEAN,
+  sharesAsyncContext: BOOLEAN,
+  addsRemoteMethods: BOOLEAN,
+  obeysSignals: BOOLEAN,
+  onTimeout: ["a function", (value) => typeof value === "function"],
+};
+
 /** An unknown option is only a warning, because released tests may pass any third argument to `external`. */
 export function expectServiceOptions(service: string, options: ExternalOptions): void {
-  const { changesArguments, singleConnection, sharesAsyncContext, addsRemoteMethods, ...others } =
-    options ?? {};
-  expectValue("changesArguments", changesArguments, BOOLEAN);
-  expectValue("singleConnection", singleConnection, BOOLEAN);
-  expectValue("sharesAsyncContext", sharesAsyncContext, BOOLEAN);
-  expectValue("addsRemoteMethods", addsRemoteMethods, BOOLEAN);
+  for (const [name, rule] of Object.entries(SERVICE_RULES))
+    expectValue(name, options?.[name as keyof ExternalOptions], rule);
   const ignored = isRecord(options)
-    ? Object.keys(others).map((name) => `the option "${name}"`)
+    ? Object.keys(options).flatMap((name) =>
+        Object.hasOwn(SERVICE_RULES, name) ? [] : `the option "${name}"`,
+      )
     : ["its third argument"];
   for (const each of ignored)
     console.warn(
-      `external("${service}", ...) ignores ${each}. Its options are changesArguments, singleConnection, sharesAsyncContext and addsRemoteMethods, and each is true or false.`,
+      `external("${service}", ...) ignores ${each}. Its options are ${Object.keys(SERVICE_RULES).join(", ")}.`,
     );
 }

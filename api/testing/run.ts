@@ -298,6 +298,7 @@ function attempt(
         ...services.contextReads.warnings.values(),
         ...services.timerHints.hintsAt(running.simulation.nowNanos, services.inherited),
         ...cluster.leftTimers.hints,
+        ...services.threadPoolHints,
       ],
       hiddenBugs: [...new Set(scopes.flatMap(hiddenBugOf))],
       keepsOrder: services.order.isKept,

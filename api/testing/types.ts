@@ -105,6 +105,16 @@ export interface ExternalOptions {
    * causes a warning. A method that waits for an async callback always sees its caller's values.
    */
   readonly sharesAsyncContext?: boolean | undefined;
+  /**
+   * Whether a call rejects as soon as an `AbortSignal` in its arguments aborts, as `fetch` does. The request can still take effect.
+   * By default, only the fake sees the signal, and an abort during a delayed reply causes a warning. `false` omits that warning.
+   */
+  readonly obeysSignals?: boolean | undefined;
+  /**
+   * Gets the error of an injected timeout, and throws or returns what the real client would. `fetch` throws a `TypeError`, and
+   * Supabase returns `{ data: null, error }`. By default, the call rejects with that error.
+   */
+  readonly onTimeout?: ((error: Error) => unknown) | undefined;
 }
 
 /** The options of `runOnce`. */

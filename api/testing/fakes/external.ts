@@ -56,6 +56,8 @@ export function external<Fake extends object>(
     changesArguments,
     sharesAsyncContext: options?.sharesAsyncContext,
     addsRemoteMethods: options?.addsRemoteMethods,
+    obeysSignals: options?.obeysSignals,
+    onTimeout: options?.onTimeout,
     current,
     isIndirect: false,
     isOrdered: false,

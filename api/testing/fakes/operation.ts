@@ -45,6 +45,7 @@ import {
   type Method,
   tagOf,
 } from "./shapes.ts";
+import { ignoredSignal, signalsAmong, untilAborted } from "./signals.ts";
 
 /** An SDK has many frames between the user's code and its transport. */
 export const FRAMES = 30;
@@ -66,6 +67,8 @@ export interface Callee extends ExternalTarget {
   /** See `ExternalOptions`. */
   readonly changesArguments: boolean | undefined;
   readonly sharesAsyncContext: boolean | undefined;
+  readonly obeysSignals: boolean | undefined;
+  readonly onTimeout: ((error: Error) => unknown) | undefined;
   /** Returns the object that has the method. */
   owner(): unknown;
   /** Returns the method. */
@@ -140,6 +143,12 @@ export class Operation implements Passer {
   /** Whether the caller is a callback that lacks the `AsyncLocalStorage` values with which the fake has invoked it. */
   lacksFakesContext = false;
   private hasRunCallback = false;
+  /** The signals in the arguments. When the method ends, those that it may have seen abort are removed. */
+  private signals: readonly AbortSignal[] = [];
+  /** Whether a signal has rejected the caller's promise. The caller then gets nothing from the reply. */
+  private isAborted = false;
+  /** The trace's entry for the latest request. */
+  private traced: TracedOperation | undefined;
   private reply = (): void => {};
   private wakeCaller = (): void => {};
 
@@ -168,6 +177,7 @@ export class Operation implements Passer {
     const { copy: inputs, ...sent } = this.sent(given, (callback) => this.passed(callback, given));
     const filled = new FilledArguments(callee, given, sent);
     this.filled = filled;
+    if (callee.obeysSignals !== false) this.signals = signalsAmong([...given, ...sent.others.keys()]);
     services.escapes?.noteSent(
       { name: callee.name, roots: [callee.current(), callee.owner()] },
       inputs,
@@ -210,6 +220,7 @@ export class Operation implements Passer {
         services.learnt.set(this.commitsEarly, []);
       this.hasChanges = filled.collect() && (filled.isDeclared || services.usesV3());
       this.outcome = outcome;
+      this.signals = this.signals.filter(({ aborted }) => !aborted);
       activation.relays.delete(this.relay);
       if (this.callbacks.length > 0)
         services.stored.locator.noteEnded(
@@ -230,7 +241,37 @@ export class Operation implements Passer {
     const target = { name, service, isOrdered, isIndirect: callee.isIndirect || inContext !== undefined };
     this.caller.endListeners.add(this.close);
     const steps = this.steps(target, origin?.given ?? given, begin, inCaller);
-    return activation.scope.promise(name, this.site, (settle) => activation.drive(steps, settle));
+    return activation.scope.promise(name, this.site, (settle) =>
+      untilAborted(
+        callee.obeysSignals ? this.signals : [],
+        (end) => activation.drive(steps, end),
+        (outcome, isAborted) => {
+          settle(outcome);
+          if (isAborted) this.abort(outcome);
+        },
+      ),
+    );
+  }
+
+  private abort(outcome: Outcome): void {
+    const { scope } = this.activation;
+    this.close();
+    this.isAborted = true;
+    if (this.traced !== undefined) this.traceReply(this.traced, outcome);
+    // The body or another call may have aborted the signal while the function was asleep.
+    if (runningScope() !== scope) this.services.wakeUps.after(0, scope);
+  }
+
+  /** Returns or throws what the real client would after a timeout. */
+  private *timedOut(error: Error): FunctionSteps<unknown> {
+    const { onTimeout, name } = this.callee;
+    if (onTimeout === undefined || this.isAborted) throw error;
+    try {
+      return yield* awaiting(() => onTimeout(error));
+    } catch (thrown) {
+      this.services.noteError(thrown, name, false, this.activation.scope);
+      throw thrown;
+    }
   }
 
   /** A client's methods see the values that their call has entered at its start. A server's methods see none. */
@@ -258,11 +299,16 @@ export class Operation implements Passer {
       }
       // The fake has stopped waiting for these callbacks, so their open operations lack no `await`.
       if (this.jobs.length > 0) this.activation.scope.mayAbandon = true;
-    } finally {
+    } catch (error) {
       this.close();
+      if (!(error instanceof OperationError)) throw error;
+      return yield* this.timedOut(error);
     }
-    if (this.hasChanges) this.services.fills.deliver(this.filled!, this.callee);
+    this.close();
+    if (this.hasChanges && !this.isAborted) this.services.fills.deliver(this.filled!, this.callee);
     if ("error" in this.outcome) throw this.outcome.error;
+    if (this.callee.obeysSignals === undefined && this.signals.some(({ aborted }) => aborted))
+      this.services.cautions.add(ignoredSignal(this.callee.name, this.callee.service));
     return this.outcome.value;
   }
 
@@ -334,10 +380,11 @@ export class Operation implements Passer {
       this.allPending.add(this.pending);
     }
     const traced = caller.operation(target.name, shown, this.site);
+    this.traced = traced;
     if (traced !== undefined) caller.attribute(request, traced);
     if (traced !== undefined) traced.data = { given: shown.map(showData).join(", ") };
     const error = (yield* askTest(request)).failed && new OperationError(`${target.name} failed: timeout`);
-    if (traced !== undefined) this.traceReply(traced, error ? { error } : this.outcome);
+    if (traced !== undefined && !this.isAborted) this.traceReply(traced, error ? { error } : this.outcome);
     if (error) throw services.usesV3() ? Object.assign(error, { code: "ETIMEDOUT" }) : error;
   }
 

@@ -29,6 +29,8 @@ export interface Part
     | "create"
     | "changesArguments"
     | "sharesAsyncContext"
+    | "obeysSignals"
+    | "onTimeout"
     | "owner"
     | "isIndirect"
     | "isOrdered"

@@ -10,7 +10,7 @@ import {
   isError,
   networkErrors,
 } from "../../../models/system/user-code/error-details.ts";
-import { isOfLibrary, outsideFilesOf } from "../../../models/system/user-code/source-line.ts";
+import { isOfLibrary, outsideFilesOf, sourceLineOf } from "../../../models/system/user-code/source-line.ts";
 import { type InContext, OwnStorage } from "../../../scenarios/sandbox/async-context.ts";
 import { useHeir } from "../../../scenarios/sandbox/simulated-timers.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
@@ -258,6 +258,15 @@ export class Services {
     return this.runningMethods + this.requestsInFlight > 0 && this.scope.timers.nextNanos !== undefined;
   }
 
+  /** Explains a method that hangs after it has used Node's thread pool. Only such a use sets `latest` of the fakes' scope. */
+  get threadPoolHints(): string[] {
+    if (this.runningMethods === 0 || this.isBusy || this.scope.latest.stack === undefined) return [];
+    const line = sourceLineOf(this.scope.latest);
+    return [
+      `A method of a fake had not ended. A fake has called crypto or zlib${line ? ` (${line})` : ""}, whose asynchronous functions, such as those of crypto.subtle, never end in a simulation. Use their synchronous counterparts.`,
+    ];
+  }
+
   /** The time of the next timer for which a body that has none of its own may be waiting. */
   get awaitedNanos(): Nanos | undefined {
     if (this.isBusy) return this.scope.timers.nextNanos;
@@ -310,12 +319,12 @@ export class Services {
 
   /**
    * Ends the run if the error of a fake's method shows a bug. A function may catch a `TypeError` that is thrown on purpose. A request
-   * is late if it has arrived after its caller had stopped waiting.
+   * is late if it has arrived after its caller had stopped waiting. `scope` is the event loop on which the error was thrown.
    */
-  noteError(error: unknown, method: string, isLate: boolean): void {
+  noteError(error: unknown, method: string, isLate: boolean, scope: Scope = this.scope): void {
     const isDeliberate = isError(error) && error.name === "TypeError" && !MISTAKE.test(error.message);
     if (isDeliberate && NETWORK.test(error.message)) networkErrors.add(error);
-    else if (!isDeliberate && isBug(error) && !(isLate && isRefusalOfLibrary(error))) this.scope.fail(error);
+    else if (!isDeliberate && isBug(error) && !(isLate && isRefusalOfLibrary(error))) scope.fail(error);
     if (!isError(error)) return;
     // A client that has tried several hosts reports all their errors together.
     for (const each of aggregatedErrorsOf(error))

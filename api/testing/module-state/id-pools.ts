@@ -50,9 +50,12 @@ export class IdPools {
   }
 }
 
+/** Matches a version 7 UUID, a ULID and an ObjectId of MongoDB. Their libraries keep a counter that orders the IDs of one instant. */
+const ORDERED_ID = /^([\da-f]{8}-[\da-f]{4}-7[\da-f-]{21}|01[\dA-Z]{24}|[1-9a-f][\da-f]{23})$/;
+
 /**
  * Whether two lines of a trace differ only in words that look like random IDs. Libraries such as nanoid take them from a
- * pool that an earlier run has filled. A counter changes only digits or a few characters.
+ * pool that an earlier run has filled. The test's own counter changes only digits or a few characters.
  */
 export function differOnlyInIds(first: string, second: string): boolean {
   const [one, other] = [first, second].map((line) => line.replaceAll('"', "").split(/([\w-]+)/)) as [
@@ -63,7 +66,8 @@ export function differOnlyInIds(first: string, second: string): boolean {
     word.length === twin.length &&
     word.length >= 6 &&
     /[a-z]/i.test(word + twin) &&
-    [...word].filter((each, i) => each !== twin[i]).length >= 4;
+    ([...word].filter((each, i) => each !== twin[i]).length >= 4 ||
+      (ORDERED_ID.test(word) && ORDERED_ID.test(twin)));
   return (
     one.length === other.length && one.every((word, i) => word === other[i] || isOtherId(word, other[i]!))
   );
