@@ -9,7 +9,7 @@ import { type FurtherRun, furtherRuns, interleaving, retryPairs, type TriedFault
 import { judgedByWaiting } from "./long-wait.ts";
 import { differOnlyInIds } from "./module-state/id-pools.ts";
 import { expectOptions } from "./options.ts";
-import { followRetries } from "./retry-chains.ts";
+import { followRetries, hasBackedOffTooLong } from "./retry-chains.ts";
 import { type Body, type Run, runBody } from "./run.ts";
 import { runDoubts } from "./run-doubts.ts";
 import { parseSchedule, type Schedule } from "./schedule.ts";
@@ -112,11 +112,11 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
     );
 
   const hasSeveralCalls = new Set(operations.map(({ method, call }) => `${method} ${call}`)).size > 1;
-  async function attempt(schedule: Schedule): Promise<Run> {
+  async function attempt(schedule: Schedule, provesNothing?: (run: Run) => boolean): Promise<Run> {
     counts.runs++;
     const result = await judgedByWaiting(await withShortenedFault(await run(schedule), run), run);
     doubtOnce(result);
-    if (!hasFailed(result)) return result;
+    if (!hasFailed(result) || provesNothing?.(result)) return result;
     const smallest = await shrunk(result, run, hasSeveralCalls);
     const context = { subject: `Run ${counts.runs} failed`, hasReplay: true };
     // A failed run may have left a module in a state that fails every later run, so that shrinking has removed the real cause.
@@ -163,7 +163,7 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
   await followRetries(requests, tried, async (faults) => {
     if (counts.runs - runsBeforeChains >= chainRunsMax) return undefined;
     counts.pairs++;
-    return (await attempt({ ...baseline.schedule, faults })).monitor.requests;
+    return attempt({ ...baseline.schedule, faults }, hasBackedOffTooLong);
   });
   // These pairs leave half of a given budget to the other runs.
   const pairsMax = Math.min(RETRY_PAIRS_MAX, Math.floor(((options.runs ?? Infinity) - counts.runs) / 2));

@@ -8,14 +8,29 @@ import {
   isSamePoint,
   type OperationFault,
 } from "../../models/system/operations/faults.ts";
+import { type Nanos, SECOND } from "../../sim/units.ts";
 import { isCatchable } from "./fault-space.ts";
 import type { TriedFault } from "./further-runs.ts";
+import type { Run } from "./run.ts";
 
 /** Exceeds the attempts that common SDKs make by default. */
 const TIMEOUTS_MAX = 8;
 
-/** Runs the test with these faults, and returns its requests. Returns undefined if the budget has no run left. */
-type Attempt = (faults: readonly OperationFault[]) => Promise<readonly IssuedRequest[] | undefined>;
+/** Ends before the gateway's timeout. */
+const DURATION_NANOS_MAX: Nanos = 25 * SECOND;
+
+/** Runs the test with these faults. Returns undefined if the budget has no run left. */
+type Attempt = (faults: readonly OperationFault[]) => Promise<Run | undefined>;
+
+/**
+ * Whether the retrying execution was still running when the run ended, or has taken long. Exponential backoff soon outlasts `settle` and
+ * the test's own deadlines, so a failure then proves nothing.
+ */
+export function hasBackedOffTooLong({ monitor, schedule }: Run): boolean {
+  const call = monitor.trace!.callOf(schedule.faults[0]!);
+  const times = monitor.trace!.entries.flatMap((entry) => (entry.call === call ? entry.atNanos : []));
+  return call?.status === "running" || times.at(-1)! - times[0]! > DURATION_NANOS_MAX;
+}
 
 /** Returns the later requests of the same execution to the same method. */
 const repetitionsOf = (request: IssuedRequest, all: readonly IssuedRequest[]): IssuedRequest[] =>
@@ -43,9 +58,10 @@ export async function followRetries(
       if (repetitions.length <= repetitionsOf(lost, before).length) break;
       lost = repetitions[0]!;
       faults = [...faults, { ...fault, operation: lost.operation }];
-      const made = await attempt(faults);
-      if (made === undefined) return;
-      [before, after] = [after, made];
+      const run = await attempt(faults);
+      if (run === undefined) return;
+      if (hasBackedOffTooLong(run)) break;
+      [before, after] = [after, run.monitor.requests];
     }
   }
 }

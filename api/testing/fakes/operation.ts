@@ -68,6 +68,8 @@ export interface Callee extends ExternalTarget {
   readonly changesArguments: boolean | undefined;
   readonly sharesAsyncContext: boolean | undefined;
   readonly obeysSignals: boolean | undefined;
+  /** The signals of the synchronous calls that have created the method's object, such as an async generator or a query builder. */
+  readonly signals?: readonly AbortSignal[];
   readonly onTimeout: ((error: Error) => unknown) | undefined;
   /** Returns the object that has the method. */
   owner(): unknown;
@@ -177,7 +179,9 @@ export class Operation implements Passer {
     const { copy: inputs, ...sent } = this.sent(given, (callback) => this.passed(callback, given));
     const filled = new FilledArguments(callee, given, sent);
     this.filled = filled;
-    if (callee.obeysSignals !== false) this.signals = signalsAmong([...given, ...sent.others.keys()]);
+    // Code must still be able to close an iterator or a cursor whose signal has aborted.
+    const inherited = (callee.signals ?? []).filter(({ aborted }) => !aborted);
+    this.signals = [...inherited, ...signalsAmong([...given, ...sent.others.keys()])];
     services.escapes?.noteSent(
       { name: callee.name, roots: [callee.current(), callee.owner()] },
       inputs,
@@ -266,12 +270,13 @@ export class Operation implements Passer {
   private *timedOut(error: Error): FunctionSteps<unknown> {
     const { onTimeout, name } = this.callee;
     if (onTimeout === undefined || this.isAborted) throw error;
-    try {
-      return yield* awaiting(() => onTimeout(error));
-    } catch (thrown) {
-      this.services.noteError(thrown, name, false, this.activation.scope);
-      throw thrown;
-    }
+    const outcome = yield* awaiting(() => outcomeOf(() => onTimeout(error)));
+    // An iterator has no way to return an error, and a loop would take the value for an element.
+    if ("value" in outcome && name.endsWith(".next")) throw error;
+    if (this.traced !== undefined) this.traceReply(this.traced, outcome);
+    if ("value" in outcome) return outcome.value;
+    this.services.noteError(outcome.error, name, false, this.activation.scope);
+    throw outcome.error;
   }
 
   /** A client's methods see the values that their call has entered at its start. A server's methods see none. */

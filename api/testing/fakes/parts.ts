@@ -30,6 +30,7 @@ export interface Part
     | "changesArguments"
     | "sharesAsyncContext"
     | "obeysSignals"
+    | "signals"
     | "onTimeout"
     | "owner"
     | "isIndirect"

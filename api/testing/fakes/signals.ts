@@ -5,13 +5,19 @@
 
 import type { Outcome } from "../../../models/system/operations/trace.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
+import { isObject, tagOf } from "./shapes.ts";
 
-/** Returns the signals among the parts that a function shares with a fake, including that of a `Request`. */
-export const signalsAmong = (parts: readonly unknown[]): AbortSignal[] =>
-  parts.flatMap((part) => {
-    if (typeof part !== "object" || part === null || isProxy(part)) return [];
-    return part instanceof AbortSignal ? part : part instanceof Request ? part.signal : [];
-  });
+/** Returns the values that are signals, and the signal of each `Request` or object of options. */
+export const signalsAmong = (values: readonly unknown[]): AbortSignal[] =>
+  values
+    .flatMap((each) => [each, isObject(each) && !isProxy(each) && signalOf(each)])
+    .filter((each): each is AbortSignal => isObject(each) && !isProxy(each) && tagOf(each) === "AbortSignal");
+
+/** Reading any other getter could run the user's code. */
+const signalOf = (holder: object): unknown =>
+  tagOf(holder) === "Request"
+    ? (holder as Request).signal
+    : Reflect.getOwnPropertyDescriptor(holder, "signal")?.value;
 
 export const ignoredSignal = (method: string, service: string): string =>
   `${method}(...) succeeded although its AbortSignal had aborted while the reply was delayed, so the code that handles the abort was not tested. If the real client rejects then, as fetch does, give external("${service}", ...) the option { obeysSignals: true }. Otherwise set that option to false.`;

@@ -70,6 +70,7 @@ import {
   recordedBy,
   tagOf,
 } from "./shapes.ts";
+import { signalsAmong } from "./signals.ts";
 import { asStored, storeMember } from "./stored-values.ts";
 import { beforeListing, beforeReading, beforeWriting, callingSynchronously } from "./synchronous-uses.ts";
 import { viewOf } from "./views.ts";
@@ -517,7 +518,8 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     services.startersOfWork.set(name, service);
     services.timerHints.noteSet(name, timers);
   }
-  const handle = { ...resultOf(part), current: oncePerRun(direct, result) };
+  const signals = [...(part.signals ?? []), ...signalsAmong(passed)];
+  const handle = { ...resultOf(part), signals, current: oncePerRun(direct, result) };
   return isThenable(result)
     ? standIn({ ...handle, origin: { given, site: captureSite(FRAMES) } })
     : exposed(handle);

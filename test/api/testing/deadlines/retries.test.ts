@@ -1,8 +1,9 @@
 /** Code that retries after a timeout, or that expects its client's own form of an error. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { checkEveryFault, external, runOnce } from "bokisim/testing";
+import { checkEveryFault, external, runOnce, workflow } from "bokisim/testing";
 import fc from "fast-check";
+import pRetry from "p-retry";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { failureOf } from "../failures.ts";
 
@@ -66,6 +67,24 @@ test("a retry loop around an SDK's retries fails exactly if it changes the key",
   ),
 );
 
+test.each([
+  [{}, false],
+  [{}, true],
+  [{ retries: 5, minTimeout: 5000 }, false],
+  [{ retries: 3, minTimeout: 100, factor: 30 }, true],
+])("the backoff %j does not fail a correct test (workflow: %s)", async (backoff, isWorkflow) => {
+  const pay = () => pRetry(() => payments.charge(1), backoff);
+  await checkEveryFault(
+    { pay: isWorkflow ? workflow((flow) => flow.step(pay)) : pay },
+    chargesOnce(payments),
+    {
+      faults: ["timeout", "outage"],
+      runs: 150,
+      strict: true,
+    },
+  );
+});
+
 test("a test without outages may assume that three attempts are enough", async () => {
   const pay = () => retried(3, () => payments.charge(1), PAUSES.none);
   await checkEveryFault({ pay }, (cluster) => cluster.call("pay"), { faults: ["timeout"] });
@@ -98,8 +117,11 @@ test("onTimeout reaches a retry that selects its errors by class", async () => {
   const client = external("client", createPayments, { onTimeout: likeFetch });
   const pay = () =>
     client.charge(1).catch((error) => (error instanceof TypeError ? client.charge(2) : undefined));
-  const { faults } = await failureOf(checkEveryFault({ pay }, chargesOnce(client)));
-  expect(faults).toEqual(["timeout"]);
+  const { faults, message } = await failureOf(checkEveryFault({ pay }, chargesOnce(client)));
+  expect([faults, message]).toEqual([
+    ["timeout"],
+    expect.stringContaining("-> throws TypeError: fetch failed"),
+  ]);
 });
 
 test("the TypeError of onTimeout fails only the call", async () => {
@@ -120,6 +142,17 @@ test.each([(error) => ({ code: error.code }), async (error) => ({ code: error.co
     expect([result, client.keys.size]).toEqual([{ code: "ETIMEDOUT" }, 0]);
   },
 );
+
+test("an iterator rejects even if its client returns errors", async () => {
+  const create = () => ({
+    async *list() {
+      yield 1;
+    },
+  });
+  const client = external("client", create, { onTimeout: (error) => ({ error }) });
+  const pay = () => Array.fromAsync(client.list()).catch(({ code }) => code);
+  expect(await runOnce({ pay }, (cluster) => cluster.call("pay"), TIMEOUT)).toBe("ETIMEDOUT");
+});
 
 test("a bug in onTimeout fails the test, even if the function catches every error", async () => {
   const client = external("client", createPayments, { onTimeout: (error) => error.response.status });

@@ -120,6 +120,22 @@ test("a signal that has already aborted sends no request", async () => {
   expect(payments.keys.size).toBe(0);
 });
 
+test.each([
+  ["a generator", (db, signal) => Array.fromAsync(db.list({ signal }))],
+  ["a query builder", (db, signal) => db.query().abortSignal(signal).run()],
+])("the signal of %s rejects its call in flight", async (_, use) => {
+  const create = () => ({
+    async *list() {
+      yield 1;
+    },
+    query: () => ({ abortSignal: () => ({ async run() {} }) }),
+  });
+  const db = external("db", create, { obeysSignals: true });
+  const f = () => use(db, AbortSignal.timeout(300)).catch(({ name }) => name);
+  const replay = "seed 1, v3, stall after f#1.1";
+  expect(await runOnce({ f }, (cluster) => cluster.call("f"), { replay })).toBe("TimeoutError");
+});
+
 test("an abort rolls a transaction back", async () => {
   async function f() {
     await payments.transaction(async () => await sleep(100), AbortSignal.timeout(50)).catch(() => {});
