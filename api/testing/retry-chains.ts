@@ -13,23 +13,23 @@ import { isCatchable } from "./fault-space.ts";
 import type { TriedFault } from "./further-runs.ts";
 import type { Run } from "./run.ts";
 
-/** Exceeds the attempts that common SDKs make by default. */
+/** The longest chain of timeouts. It exceeds the number of attempts that common SDKs make by default. */
 const TIMEOUTS_MAX = 8;
 
-/** Ends before the gateway's timeout. */
+/** A call of this length still ends before the gateway's timeout of 30 s. */
 const DURATION_NANOS_MAX: Nanos = 25 * SECOND;
 
 /** Runs the test with these faults. Returns undefined if the budget has no run left. */
 type Attempt = (faults: readonly OperationFault[]) => Promise<Run | undefined>;
 
 /**
- * Whether the retrying execution was still running when the run ended, or has taken long. Exponential backoff soon outlasts `settle` and
+ * Whether the retrying execution was still running when the body ended, or has taken long. Exponential backoff soon outlasts `settle` and
  * the test's own deadlines, so a failure then proves nothing.
  */
-export function hasBackedOffTooLong({ monitor, schedule }: Run): boolean {
+export function hasBackedOffTooLong({ monitor, schedule, isAborted }: Run): boolean {
   const call = monitor.trace!.callOf(schedule.faults[0]!);
   const times = monitor.trace!.entries.flatMap((entry) => (entry.call === call ? entry.atNanos : []));
-  return call?.status === "running" || times.at(-1)! - times[0]! > DURATION_NANOS_MAX;
+  return (call?.status === "running" && !isAborted) || times.at(-1)! - times[0]! > DURATION_NANOS_MAX;
 }
 
 /** Returns the later requests of the same execution to the same method. */
@@ -42,7 +42,7 @@ const repetitionsOf = (request: IssuedRequest, all: readonly IssuedRequest[]): I
       within === request.within,
   );
 
-/** `requests` are those of the run without faults. */
+/** Extends each single timeout that the code has retried into a chain. `requests` are those of the run without faults. */
 export async function followRetries(
   requests: readonly IssuedRequest[],
   tried: readonly TriedFault[],

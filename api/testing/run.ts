@@ -47,6 +47,8 @@ export interface Run extends RunWithWrappers {
   readonly hasConcurrentCalls: boolean;
   /** Whether the body passed before a long fault or a late request had had its effect. */
   readonly passedEarly?: boolean;
+  /** Whether an error has ended the run before its body had ended, such as a failed assertion in a function or a fake. */
+  readonly isAborted?: boolean;
   /** Whether the body, a function or a fake has used random numbers or waited for two things at once. */
   readonly mayVary: boolean;
   /** Its events, and the times that its body has waited. */
@@ -316,9 +318,14 @@ function attempt(
   };
 }
 
-type Ending = Pick<Run, "outcome" | "work" | "inconclusive" | "passedEarly" | "faultLeftNanos">;
+type Ending = Pick<Run, "outcome" | "work" | "inconclusive" | "passedEarly" | "faultLeftNanos" | "isAborted">;
 
-const failedWith = (error: unknown): Ending => ({ outcome: { error }, work: 0, inconclusive: undefined });
+const failedWith = (error: unknown): Ending => ({
+  outcome: { error },
+  work: 0,
+  inconclusive: undefined,
+  isAborted: true,
+});
 
 /** With `strict`, this message is an error that precedes all warnings, so it must name the methods that have started work. */
 function onlySynchronous(service: string, startersOfWork: ReadonlyMap<string, string>): string {

@@ -145,7 +145,7 @@ export class Operation implements Passer {
   /** Whether the caller is a callback that lacks the `AsyncLocalStorage` values with which the fake has invoked it. */
   lacksFakesContext = false;
   private hasRunCallback = false;
-  /** The signals in the arguments. When the method ends, those that it may have seen abort are removed. */
+  /** The signals of this call. Those that have aborted by the end of the method are then removed, because the fake has seen them. */
   private signals: readonly AbortSignal[] = [];
   /** Whether a signal has rejected the caller's promise. The caller then gets nothing from the reply. */
   private isAborted = false;

@@ -13,7 +13,7 @@ export const signalsAmong = (values: readonly unknown[]): AbortSignal[] =>
     .flatMap((each) => [each, isObject(each) && !isProxy(each) && signalOf(each)])
     .filter((each): each is AbortSignal => isObject(each) && !isProxy(each) && tagOf(each) === "AbortSignal");
 
-/** Reading any other getter could run the user's code. */
+/** Only the getter of a `Request` is read, because any other getter could run the user's code. */
 const signalOf = (holder: object): unknown =>
   tagOf(holder) === "Request"
     ? (holder as Request).signal

@@ -85,6 +85,14 @@ test.each([
   );
 });
 
+test("a fake's own assertion ends a chain of retries with a failure", async () => {
+  const provider = external("provider", () => ({ charge: async (key) => expect(key).toBe(1) }));
+  const pay = () => retried(2, (key) => retried(3, () => provider.charge(key), PAUSES.none), PAUSES.none);
+  const body = (cluster) => cluster.call("pay").catch(() => cluster.settle());
+  const { faults } = await failureOf(checkEveryFault({ pay }, body, { faults: ["timeout", "outage"] }));
+  expect(faults).toEqual(["timeout", "timeout", "timeout"]);
+});
+
 test("a test without outages may assume that three attempts are enough", async () => {
   const pay = () => retried(3, () => payments.charge(1), PAUSES.none);
   await checkEveryFault({ pay }, (cluster) => cluster.call("pay"), { faults: ["timeout"] });
