@@ -2,14 +2,14 @@
 
 import { deploymentOf, methodOf, type TestDeployment } from "./deployment.ts";
 import { expectingAwait, reportDoubt, reportWarning } from "./doubts.ts";
-import { differenceOf, failureOf } from "./failure.ts";
+import { differenceOf, failureOf, replayOf } from "./failure.ts";
 import { disableDebuggerSoon } from "./fakes/identity/breakpoints.ts";
 import { faultSpaceOf } from "./fault-space.ts";
 import { type FurtherRun, furtherRuns, interleaving, retryPairs, type TriedFault } from "./further-runs.ts";
 import { judgedByWaiting } from "./long-wait.ts";
 import { differOnlyInIds } from "./module-state/id-pools.ts";
 import { expectOptions } from "./options.ts";
-import { followRetries, hasBackedOffTooLong } from "./retry-chains.ts";
+import { followRetries, hasBackedOffTooLong, hasFailedAfterBackoff } from "./retry-chains.ts";
 import { type Body, type Run, runBody } from "./run.ts";
 import { runDoubts } from "./run-doubts.ts";
 import { parseSchedule, type Schedule } from "./schedule.ts";
@@ -163,7 +163,12 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
   await followRetries(requests, tried, async (faults) => {
     if (counts.runs - runsBeforeChains >= chainRunsMax) return undefined;
     counts.pairs++;
-    return attempt({ ...baseline.schedule, faults }, hasBackedOffTooLong);
+    const chained = await attempt({ ...baseline.schedule, faults }, hasBackedOffTooLong);
+    if (hasFailedAfterBackoff(chained))
+      console.warn(
+        `The test failed after ${faults.length} timeouts, whose retries took over 25 s. That is a bug, unless the wait has outlasted a deadline of the test itself. The option ${replayOf(chained, deployment)} shows the failure.`,
+      );
+    return chained;
   });
   // These pairs leave half of a given budget to the other runs.
   const pairsMax = Math.min(RETRY_PAIRS_MAX, Math.floor(((options.runs ?? Infinity) - counts.runs) / 2));

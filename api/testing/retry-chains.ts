@@ -8,6 +8,7 @@ import {
   isSamePoint,
   type OperationFault,
 } from "../../models/system/operations/faults.ts";
+import { isBug } from "../../models/system/user-code/error-details.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import { isCatchable } from "./fault-space.ts";
 import type { TriedFault } from "./further-runs.ts";
@@ -26,11 +27,19 @@ type Attempt = (faults: readonly OperationFault[]) => Promise<Run | undefined>;
  * Whether the retrying execution was still running when the body ended, or has taken long. Exponential backoff soon outlasts `settle` and
  * the test's own deadlines, so a failure then proves nothing.
  */
-export function hasBackedOffTooLong({ monitor, schedule, isAborted }: Run): boolean {
+export function hasBackedOffTooLong({ monitor, schedule, isAborted, outcome }: Run): boolean {
+  // A failed assertion in a function or a fake ends the run while the call is running.
+  const hasBug = isAborted && "error" in outcome && isBug(outcome.error);
   const call = monitor.trace!.callOf(schedule.faults[0]!);
   const times = monitor.trace!.entries.flatMap((entry) => (entry.call === call ? entry.atNanos : []));
-  return (call?.status === "running" && !isAborted) || times.at(-1)! - times[0]! > DURATION_NANOS_MAX;
+  return (call?.status === "running" && !hasBug) || times.at(-1)! - times[0]! > DURATION_NANOS_MAX;
 }
+
+/** Whether the body has failed although a long chain had ended. That may be a bug, or the effect of the body's own deadline. */
+export const hasFailedAfterBackoff = (run: Run): boolean =>
+  "error" in run.outcome &&
+  hasBackedOffTooLong(run) &&
+  run.monitor.trace!.callOf(run.schedule.faults[0]!)?.status !== "running";
 
 /** Returns the later requests of the same execution to the same method. */
 const repetitionsOf = (request: IssuedRequest, all: readonly IssuedRequest[]): IssuedRequest[] =>

@@ -83,14 +83,28 @@ test.each([
       strict: true,
     },
   );
+  expect(console.warn).not.toHaveBeenCalled();
 });
 
 test("a fake's own assertion ends a chain of retries with a failure", async () => {
-  const provider = external("provider", () => ({ charge: async (key) => expect(key).toBe(1) }));
+  const provider = external("provider", () => ({ charge: async (key) => void expect(key).toBe(1) }));
   const pay = () => retried(2, (key) => retried(3, () => provider.charge(key), PAUSES.none), PAUSES.none);
   const body = (cluster) => cluster.call("pay").catch(() => cluster.settle());
   const { faults } = await failureOf(checkEveryFault({ pay }, body, { faults: ["timeout", "outage"] }));
   expect(faults).toEqual(["timeout", "timeout", "timeout"]);
+});
+
+test("a double charge after a long backoff causes a warning whose replay fails", async () => {
+  const pay = () =>
+    retried(
+      2,
+      (key) => retried(3, () => payments.charge(key), PAUSES.none),
+      () => sleep(28_000),
+    );
+  const check = (options) => checkEveryFault({ pay }, chargesOnce(payments), options);
+  await check({ faults: ["timeout", "outage"] });
+  const [, replay] = /took over 25 s.*replay: "(.*)"/.exec(console.warn.mock.calls.join("\n"));
+  await expect(check({ replay })).rejects.toThrow("less than 2");
 });
 
 test("a test without outages may assume that three attempts are enough", async () => {
