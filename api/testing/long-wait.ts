@@ -13,13 +13,15 @@ import { hasFailed } from "./shrink.ts";
 /**
  * Marks a failed run as inconclusive if a run without its long fault passes, but fails in the same place as soon as the
  * body waits as long. That run has no fault, or a crash if the error needs a call that has failed.
+ * A chain of three or more timeouts counts as a long fault, because of the code's backoff.
  */
 export async function judgedByWaiting(failed: Run, run: (schedule: Schedule) => Promise<Run>): Promise<Run> {
   const { schedule, waits } = failed;
-  const long = schedule.faults.find(({ isLong }) => isLong);
+  const isChain = schedule.faults.length > 2;
+  const [long, ...rest] = schedule.faults.filter(({ isLong }) => isLong || isChain);
   if (long === undefined || !hasFailed(failed)) return failed;
   const { method, call, operation } = long;
-  const others = schedule.faults.filter((each) => each !== long);
+  const others = schedule.faults.filter((each) => each !== long && !rest.includes(each));
   const crash = { method, call, operation, kind: "crash", when: "after" } as const;
   for (const faults of [others, [...others, crash]]) {
     const waited = await run({ ...schedule, faults, waits });

@@ -13,6 +13,7 @@ import { type Nanos, SECOND } from "../../sim/units.ts";
 import { isCatchable } from "./fault-space.ts";
 import type { TriedFault } from "./further-runs.ts";
 import type { Run } from "./run.ts";
+import { hasFailed } from "./shrink.ts";
 
 /** The longest chain of timeouts. It exceeds the number of attempts that common SDKs make by default. */
 const TIMEOUTS_MAX = 8;
@@ -37,7 +38,7 @@ export function hasBackedOffTooLong({ monitor, schedule, isAborted, outcome }: R
 
 /** Whether the body has failed although a long chain had ended. That may be a bug, or the effect of the body's own deadline. */
 export const hasFailedAfterBackoff = (run: Run): boolean =>
-  "error" in run.outcome &&
+  hasFailed(run) &&
   hasBackedOffTooLong(run) &&
   run.monitor.trace!.callOf(run.schedule.faults[0]!)?.status !== "running";
 

@@ -22,7 +22,7 @@ import { isIgnored, mistakenIn, stuckIn } from "./fakes/node-callbacks.ts";
 import { overloadsIn } from "./fakes/overloads.ts";
 import { withServices } from "./fakes/services.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state/abandoned-calls.ts";
-import { IdPools } from "./module-state/id-pools.ts";
+import { IdPools, POOL_CONFIRMATIONS, renewsPools } from "./module-state/id-pools.ts";
 import type { Schedule } from "./schedule.ts";
 import { SimulatedCluster } from "./simulated-cluster.ts";
 import type { Cluster } from "./types.ts";
@@ -179,11 +179,13 @@ async function runUntilLearnt(
   bypass: Bypass,
 ): Promise<Run> {
   let mayRelease = hasAbandoned();
+  let confirmations = renewsPools(deployment.learnt) ? 0 : POOL_CONFIRMATIONS;
   for (let repeats = 0; repeats < REPEATS_MAX; repeats++) {
     const known = deployment.learnt.size;
     const { run, isStuck } = await inSandbox(() => attempt(deployment, body, schedule, workMax, bypass));
     if (isStuck) await releaseAbandoned();
     if (isStuck && mayRelease) mayRelease = false;
+    else if (confirmations > 0 && renewsPools(deployment.learnt) && "value" in run.outcome) confirmations--;
     else if (deployment.learnt.size === known) return run;
   }
   throw new Error("the methods of an external service have other names in every run; give it a fixed name");

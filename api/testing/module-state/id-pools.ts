@@ -10,6 +10,11 @@ const RENEWS_POOLS = "pools of random IDs get new bytes";
 /** Keys, salts and single IDs are shorter than this, so a library that requests this many random bytes is probably filling a pool. */
 const POOL_BYTES_MIN = 128;
 
+/** The failure may instead depend on the IDs' values, such as their order. A renewed run must therefore pass this many more times. */
+export const POOL_CONFIRMATIONS = 10;
+
+export const renewsPools = (learnt: TestDeployment["learnt"]): boolean => learnt.has(RENEWS_POOLS);
+
 /** The first bytes of every pool that a run of this process has filled. */
 const filled = new Set<string>();
 
@@ -42,7 +47,7 @@ export class IdPools {
     if (bytes.length < POOL_BYTES_MIN || !isOfLibrary(outsideFilesOf(captureSite())[0] ?? "")) return;
     const start = (): string => bytes.subarray(0, 16).join();
     this.hasRepeated ||= filled.has(start());
-    if (filled.has(start()) && this.learnt.has(RENEWS_POOLS)) {
+    if (filled.has(start()) && renewsPools(this.learnt)) {
       const random = streamFor(filled.size, "renewed pool");
       for (let i = 0; i < bytes.length; i++) bytes[i] = random.below(256);
     }

@@ -107,6 +107,22 @@ test("a double charge after a long backoff causes a warning whose replay fails",
   await expect(check({ replay })).rejects.toThrow("less than 2");
 });
 
+test("a chain that only outlasts the body's own token causes a warning", async () => {
+  const pay = () =>
+    retried(
+      6,
+      () => payments.charge(1),
+      () => sleep(3000),
+    );
+  async function body(cluster) {
+    const expiry = Date.now() + 10_000;
+    await chargesOnce(payments)(cluster);
+    expect(Date.now()).toBeLessThan(expiry);
+  }
+  await checkEveryFault({ pay }, body, { faults: ["timeout", "outage"] });
+  expect(console.warn).toHaveBeenCalledWith(expect.stringContaining("also fails if it only waits that long"));
+});
+
 test("a test without outages may assume that three attempts are enough", async () => {
   const pay = () => retried(3, () => payments.charge(1), PAUSES.none);
   await checkEveryFault({ pay }, (cluster) => cluster.call("pay"), { faults: ["timeout"] });

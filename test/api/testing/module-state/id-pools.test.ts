@@ -66,6 +66,20 @@ test("a workflow whose key comes from a pool still fails", async () => {
   ).rejects.toThrow("not deterministic");
 });
 
+test("a bug that depends on the order of IDs is not excused by one lucky repetition", async () => {
+  const nextId = GENERATORS["a buffer that is refilled"](8);
+  const f = async () => Array.from({ length: 32 }, nextId).slice(0, 2);
+  for (let seed = 100; seed < 120; seed++) {
+    const [first, second] = await runOnce({ f }, (cluster) => cluster.call("f"), { seed });
+    const isAscending = first < second;
+    async function body(cluster) {
+      const [one, other] = await cluster.call("f");
+      expect(one < other).toBe(!isAscending);
+    }
+    await expect(runOnce({ f }, body, { seed })).rejects.toThrow("to be");
+  }
+});
+
 const drawing = (filename, bytes) =>
   compileFunction(`return crypto.getRandomValues(new Uint8Array(${bytes})).join()`, [], { filename });
 
