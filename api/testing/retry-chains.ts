@@ -42,15 +42,27 @@ export const hasFailedAfterBackoff = (run: Run): boolean =>
   hasBackedOffTooLong(run) &&
   run.monitor.trace!.callOf(run.schedule.faults[0]!)?.status !== "running";
 
-/** Returns the later requests of the same execution to the same method. */
-const repetitionsOf = (request: IssuedRequest, all: readonly IssuedRequest[]): IssuedRequest[] =>
-  all.filter(
-    ({ method, call, operation, within }) =>
-      method === request.method &&
-      call === request.call &&
-      operation > request.operation &&
-      within === request.within,
+/**
+ * Returns the request with which the code has retried a lost one. `before` and `after` are the requests of the runs without and with
+ * that loss. A loop that only continues with its next item makes no additional request, and so has no retry.
+ */
+function retryOf(
+  lost: IssuedRequest,
+  before: readonly IssuedRequest[],
+  after: readonly IssuedRequest[],
+): IssuedRequest | undefined {
+  const isLater = ({ method, call, operation, service }: IssuedRequest): boolean =>
+    method === lost.method && call === lost.call && operation > lost.operation && service === lost.service;
+  const countOf = (within: string | undefined, requests: readonly IssuedRequest[]): number =>
+    requests.filter((each) => isLater(each) && each.within === within).length;
+  const additional = [...new Set(after.filter(isLater).map(({ within }) => within))].filter(
+    (within) => countOf(within, after) > countOf(within, before),
   );
+  // Code may fail over to another method of the service. It logs the failure first, so the last additional method is the attempt.
+  const failover = lost.service === undefined ? undefined : additional.at(-1);
+  const retried = additional.includes(lost.within) ? lost.within : failover;
+  return after.find((each) => isLater(each) && each.within === retried && isCatchable(each));
+}
 
 /** Extends each single timeout that the code has retried into a chain. `requests` are those of the run without faults. */
 export async function followRetries(
@@ -63,10 +75,8 @@ export async function followRetries(
     let lost = requests.find((each) => isSamePoint(each, fault) && each.hasEffect && isCatchable(each));
     let [faults, before, after] = [[fault], requests, later];
     while (lost !== undefined && faults.length < TIMEOUTS_MAX) {
-      const repetitions = repetitionsOf(lost, after);
-      // A loop that only continues with its next item makes no additional request.
-      if (repetitions.length <= repetitionsOf(lost, before).length) break;
-      lost = repetitions[0]!;
+      lost = retryOf(lost, before, after);
+      if (lost === undefined) break;
       faults = [...faults, { ...fault, operation: lost.operation }];
       const run = await attempt(faults);
       if (run === undefined) return;

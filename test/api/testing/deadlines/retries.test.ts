@@ -15,6 +15,9 @@ const createPayments = () => ({
   async charge(key) {
     this.keys.add(key);
   },
+  async chargeElsewhere(key) {
+    this.keys.add(key);
+  },
   async log() {},
 });
 const payments = external("payments", createPayments);
@@ -41,6 +44,7 @@ const programs = fc.record({
   innerAttempts: fc.integer({ min: 1, max: 7 }),
   outerAttempts: fc.integer({ min: 1, max: 3 }),
   hasStableKey: fc.boolean(),
+  failsOver: fc.boolean(),
   pause: fc.constantFrom(...Object.keys(PAUSES)),
   earlierRequests: fc.nat(2),
   runs: fc.constantFrom(undefined, undefined, 150),
@@ -50,8 +54,13 @@ test("a retry loop around an SDK's retries fails exactly if it changes the key",
   fc.assert(
     fc.asyncProperty(
       programs,
-      async ({ innerAttempts, outerAttempts, hasStableKey, pause, earlierRequests, runs }) => {
-        const sdk = (key) => retried(innerAttempts, () => payments.charge(key), PAUSES[pause]);
+      async ({ innerAttempts, outerAttempts, hasStableKey, failsOver, pause, earlierRequests, runs }) => {
+        const sdk = (key) =>
+          retried(
+            innerAttempts,
+            (attempt) => payments[failsOver && attempt % 2 === 0 ? "chargeElsewhere" : "charge"](key),
+            PAUSES[pause],
+          );
         async function pay() {
           for (let i = 0; i < earlierRequests; i++) await payments.log();
           await retried(outerAttempts, (attempt) => sdk(hasStableKey ? 0 : attempt), PAUSES[pause]);
@@ -121,6 +130,18 @@ test("a chain that only outlasts the body's own token causes a warning", async (
   }
   await checkEveryFault({ pay }, body, { faults: ["timeout", "outage"] });
   expect(console.warn).toHaveBeenCalledWith(expect.stringContaining("also fails if it only waits that long"));
+});
+
+test("a chain does not follow a fallback to other services, which no outage fails together", async () => {
+  const [first, second, third] = ["first", "second", "third"].map((name) => external(name, createPayments));
+  const pay = () =>
+    first
+      .charge(1)
+      .catch(() => second.charge(1))
+      .catch(() => third.charge(1));
+  await checkEveryFault({ pay }, (cluster) => cluster.call("pay").finally(cluster.settle), {
+    faults: ["timeout", "outage"],
+  });
 });
 
 test("a test without outages may assume that three attempts are enough", async () => {
