@@ -59,8 +59,7 @@ function retryOf(
     (within) => countOf(within, after) > countOf(within, before),
   );
   // Code may fail over to another method of the service. It logs the failure first, so the last additional method is the attempt.
-  const failover = lost.service === undefined ? undefined : additional.at(-1);
-  const retried = additional.includes(lost.within) ? lost.within : failover;
+  const retried = additional.includes(lost.within) ? lost.within : additional.at(-1);
   return after.find((each) => isLater(each) && each.within === retried && isCatchable(each));
 }
 
@@ -73,8 +72,10 @@ export async function followRetries(
   for (const { fault, later } of tried) {
     if (fault.kind !== "timeout" || fault.when !== "after") continue;
     let lost = requests.find((each) => isSamePoint(each, fault) && each.hasEffect && isCatchable(each));
+    // The log and other functions have no outage, so a test may still assume that a third attempt reaches them.
+    if (lost?.service === undefined) continue;
     let [faults, before, after] = [[fault], requests, later];
-    while (lost !== undefined && faults.length < TIMEOUTS_MAX) {
+    while (faults.length < TIMEOUTS_MAX) {
       lost = retryOf(lost, before, after);
       if (lost === undefined) break;
       faults = [...faults, { ...fault, operation: lost.operation }];

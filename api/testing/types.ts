@@ -173,7 +173,7 @@ export interface CheckOptions extends TestOptions {
     | "outage"
     | "pause"
   )[];
-  /** The maximum number of runs. Default: one for each of up to 2,000 single faults and up to 160 more. */
+  /** The maximum number of runs. Default: one for each of up to 2,000 single faults and up to about 180 more. */
   readonly runs?: number;
 }
 

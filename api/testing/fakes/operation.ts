@@ -21,6 +21,7 @@ import {
   type TracedOperation,
   tracedCall,
 } from "../../../models/system/operations/trace.ts";
+import { isError } from "../../../models/system/user-code/error-details.ts";
 import { captureSite, type Site } from "../../../models/system/user-code/source-line.ts";
 import { type InContext, withEntered, withUserContext } from "../../../scenarios/sandbox/async-context.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
@@ -181,7 +182,7 @@ export class Operation implements Passer {
     this.filled = filled;
     // Code must still be able to close an iterator or a cursor whose signal has aborted.
     const inherited = (callee.signals ?? []).filter(({ aborted }) => !aborted);
-    this.signals = [...inherited, ...signalsAmong([...given, ...sent.others.keys()])];
+    this.signals = [...inherited, ...signalsAmong([...given, ...sent.others.keys()], callee.obeysSignals)];
     services.escapes?.noteSent(
       { name: callee.name, roots: [callee.current(), callee.owner()] },
       inputs,
@@ -268,13 +269,19 @@ export class Operation implements Passer {
 
   /** Returns or throws what the real client would after a timeout. */
   private *timedOut(error: Error): FunctionSteps<unknown> {
-    const { onTimeout, name } = this.callee;
+    const { onTimeout, name, service } = this.callee;
     if (onTimeout === undefined || this.isAborted) throw error;
     const outcome = yield* awaiting(() => outcomeOf(() => onTimeout(error)));
     // An iterator has no way to return an error, and a loop would take the value for an element.
     if ("value" in outcome && name.endsWith(".next")) throw error;
     if (this.traced !== undefined) this.traceReply(this.traced, outcome);
-    if ("value" in outcome) return outcome.value;
+    if ("value" in outcome) {
+      if (outcome.value === undefined || isError(outcome.value))
+        this.services.cautions.add(
+          `The option onTimeout of external("${service}", ...) returned ${outcome.value ? "an error" : "nothing"}, so a timeout looks like a success to the caller. If the real client rejects, throw the error.`,
+        );
+      return outcome.value;
+    }
     this.services.noteError(outcome.error, name, false, this.activation.scope);
     throw outcome.error;
   }

@@ -8,14 +8,14 @@ import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { isObject, tagOf } from "./shapes.ts";
 
 /** Returns the values that are signals, and the signal of each `Request` or object of options. */
-export const signalsAmong = (values: readonly unknown[]): AbortSignal[] =>
+export const signalsAmong = (values: readonly unknown[], readsGetters = false): AbortSignal[] =>
   values
-    .flatMap((each) => [each, isObject(each) && !isProxy(each) && signalOf(each)])
+    .flatMap((each) => [each, isObject(each) && !isProxy(each) && signalOf(each, readsGetters)])
     .filter((each): each is AbortSignal => isObject(each) && !isProxy(each) && tagOf(each) === "AbortSignal");
 
-/** Only the getter of a `Request` is read, because any other getter could run the user's code. */
-const signalOf = (holder: object): unknown =>
-  tagOf(holder) === "Request"
+/** A getter can run the user's code, so without `obeysSignals` only that of a `Request` is read. */
+const signalOf = (holder: object, readsGetters: boolean): unknown =>
+  readsGetters || tagOf(holder) === "Request"
     ? (holder as Request).signal
     : Reflect.getOwnPropertyDescriptor(holder, "signal")?.value;
 

@@ -518,7 +518,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     services.startersOfWork.set(name, service);
     services.timerHints.noteSet(name, timers);
   }
-  const signals = [...(part.signals ?? []), ...signalsAmong(passed)];
+  const signals = [...(part.signals ?? []), ...signalsAmong(passed, part.obeysSignals)];
   const handle = { ...resultOf(part), signals, current: oncePerRun(direct, result) };
   return isThenable(result)
     ? standIn({ ...handle, origin: { given, site: captureSite(FRAMES) } })

@@ -132,6 +132,16 @@ test("a chain that only outlasts the body's own token causes a warning", async (
   expect(console.warn).toHaveBeenCalledWith(expect.stringContaining("also fails if it only waits that long"));
 });
 
+test.each([
+  ["an append", ({ append }) => append([1], 8)],
+  ["a call", ({ call }) => call("other")],
+])("%s gets no chain, because it has no outage either", async (_, send) => {
+  const pay = (context) => retried(3, () => send(context), PAUSES.none);
+  await checkEveryFault({ pay, async other() {} }, (cluster) => cluster.call("pay"), {
+    faults: ["timeout", "outage"],
+  });
+});
+
 test("a chain does not follow a fallback to other services, which no outage fails together", async () => {
   const [first, second, third] = ["first", "second", "third"].map((name) => external(name, createPayments));
   const pay = () =>
@@ -211,6 +221,19 @@ test("an iterator rejects even if its client returns errors", async () => {
   const client = external("client", create, { onTimeout: (error) => ({ error }) });
   const pay = () => Array.fromAsync(client.list()).catch(({ code }) => code);
   expect(await runOnce({ pay }, (cluster) => cluster.call("pay"), TIMEOUT)).toBe("ETIMEDOUT");
+});
+
+test.each([
+  [["an error"], (cause) => new TypeError("fetch failed", { cause })],
+  [["nothing"], () => {}],
+  [[], ({ code }) => ({ code })],
+])("a search warns that onTimeout has returned %j", async (results, onTimeout) => {
+  const client = external("client", createPayments, { onTimeout });
+  const pay = async () => void (await client.charge(1));
+  await checkEveryFault({ pay }, chargesOnce(client), { faults: ["timeout"] });
+  expect(console.warn.mock.calls.flat()).toEqual(
+    results.map((each) => expect.stringContaining(`returned ${each}, so`)),
+  );
 });
 
 test("a bug in onTimeout fails the test, even if the function catches every error", async () => {

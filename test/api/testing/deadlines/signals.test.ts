@@ -136,6 +136,18 @@ test.each([
   expect(await runOnce({ f }, (cluster) => cluster.call("f"), { replay })).toBe("TimeoutError");
 });
 
+test("a signal behind a getter rejects its call", async () => {
+  class Options {
+    #signal = AbortSignal.timeout(300);
+    get signal() {
+      return this.#signal;
+    }
+  }
+  const f = () => payments.charge(1, new Options()).catch(({ name }) => name);
+  const replay = "seed 1, v3, stall after f#1.1";
+  expect(await runOnce({ f }, (cluster) => cluster.call("f"), { replay })).toBe("TimeoutError");
+});
+
 test("an abort rolls a transaction back", async () => {
   async function f() {
     await payments.transaction(async () => await sleep(100), AbortSignal.timeout(50)).catch(() => {});
