@@ -336,4 +336,4 @@ export const RUN_IS_OVER = "the run of this call is over";
 const REFUSALS_MAX = 100;
 
 const NOTHING_SHARED =
-  "Calls run in separate processes, so they cannot share a promise or a lock through a module variable, and they cannot wait for real I/O, import() or Node's thread pool, which crypto.subtle and zlib use. A limiter or a mutex in a module variable is shared by all simulated processes, and a crashed call never releases it; create it inside the function. If the promise only caches a read, a test can fill that cache with a call in cluster.withoutFaults(...)";
+  "Calls run in separate processes, so they cannot share a promise or a lock through a module variable, and they cannot wait for real I/O, import() or Node's thread pool. If node:crypto uses that pool, as in generateKeyPair or a promisify(scrypt) at the top of a module, call the synchronous function instead. A limiter or a mutex in a module variable is shared by all simulated processes, and a crashed call never releases it; create it inside the function. If the promise only caches a read, a test can fill that cache with a call in cluster.withoutFaults(...)";

@@ -18,6 +18,8 @@ import { runCallback, watchForMistakes } from "./mistakes.ts";
 import { type AnyFunction, type Builtin, Patches } from "./patches.ts";
 import { simulateTimers, TIMER_NAMES } from "./simulated-timers.ts";
 import { CRYPTO_NAMES, simulateClocks, simulateRandomness } from "./simulated-values.ts";
+import { simulateCompression } from "./thread-pool/compression.ts";
+import { DERIVATION_NAMES, simulateCrypto } from "./thread-pool/crypto.ts";
 import { runLingering } from "./timer-callback.ts";
 
 const BUILTINS: readonly Builtin[] = [
@@ -40,7 +42,9 @@ export function inSandbox<Value>(code: () => Value): Promise<Value> {
       simulateTimers(patches);
       simulateClocks(patches);
       simulateRandomness(patches);
-      patches.syncImports(BUILTINS, [...TIMER_NAMES, ...CRYPTO_NAMES]);
+      simulateCrypto(patches);
+      simulateCompression(patches);
+      patches.syncImports(BUILTINS, [...TIMER_NAMES, ...CRYPTO_NAMES, ...DERIVATION_NAMES]);
       const flushConsole = deferConsole(patches);
       stopWatching = watchForMistakes(patches);
       useSandbox({

@@ -263,7 +263,7 @@ export class Services {
     if (this.runningMethods === 0 || this.isBusy || this.scope.latest.stack === undefined) return [];
     const line = sourceLineOf(this.scope.latest);
     return [
-      `A method of a fake had not ended. A fake has called crypto or zlib${line ? ` (${line})` : ""}, whose asynchronous functions, such as those of crypto.subtle, never end in a simulation. Use their synchronous counterparts.`,
+      `A method of a fake had not ended. A fake has used Node's thread pool${line ? ` (${line})` : ""}, for which a simulation cannot wait. Call a synchronous function instead, such as generateKeyPairSync or scryptSync.`,
     ];
   }
 

@@ -1,5 +1,6 @@
 import { AsyncResource } from "node:async_hooks";
 import { execFile } from "node:child_process";
+import { generateKeyPair } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { promisify } from "node:util";
@@ -48,7 +49,7 @@ describe("a mistake in a function ends the test and points at its line", () => {
     ["real I/O", 'stat(".")', () => stat(".")],
     ["real I/O", "execFile(", async () => void execFile(process.execPath, ["--version"])],
     ["real I/O", "fetch(", () => fetch("data:,")],
-    ["thread pool", "subtle.digest", () => crypto.subtle.digest("SHA-1", new Uint8Array(1))],
+    ["thread pool", "(generateKeyPair)", () => promisify(generateKeyPair)("ed25519")],
     ["real timer", 'AsyncResource("Timeout")', async () => void new AsyncResource("Timeout")],
     ["unhandled rejection", '"lost"', async () => void Promise.reject(new Error("lost"))],
     [

@@ -1,6 +1,7 @@
 /** The explanations of failures that come from a module's state or from Node's thread pool. */
 
-import { pbkdf2Sync } from "node:crypto";
+import { pbkdf2Sync, scrypt } from "node:crypto";
+import { promisify } from "node:util";
 import { checkEveryFault, external, runOnce } from "bokisim/testing";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { failureOf } from "../failures.ts";
@@ -51,13 +52,15 @@ test("a failure keeps its fault if that fault has broken a module for all later 
   ]);
 });
 
+const savedScrypt = promisify(scrypt);
+
 test.each([
-  [true, () => crypto.subtle.digest("SHA-256", new Uint8Array(1))],
+  [true, () => savedScrypt("a", "b", 8, { N: 2 })],
   [false, () => new Promise(() => {})],
   [false, () => pbkdf2Sync("a", "b", 1, 8, "sha256")],
 ])("it is %s that a failure blames the thread pool for the method %s", async (blames, work) => {
   const auth = external("auth", () => ({ verify: async () => void (await work()) }));
   const body = (cluster) => tolerant(cluster).then(() => expect.unreachable());
   const { message } = await failureOf(runOnce({ f: () => auth.verify() }, body));
-  expect(/has called crypto or zlib \(explanations.test.ts:\d+\)/.test(message)).toBe(blames);
+  expect(/has used Node's thread pool \(explanations.test.ts:\d+\)/.test(message)).toBe(blames);
 });

@@ -1,0 +1,116 @@
+/**
+ * Calls `crypto.subtle` synchronously. Its promises settle only when the real event loop runs, which it cannot do during a run. A
+ * worker thread has its own event loop, so it makes the call while this thread blocks.
+ */
+
+import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
+import { runningScope, switchScope } from "../../../models/async/scope.ts";
+
+export interface CryptoCall {
+  readonly method: string;
+  readonly given: readonly unknown[];
+  /** Set if the result is random. Calls with the same token and the same arguments get the same result. */
+  readonly token: number | undefined;
+}
+
+/** An error crosses threads without its `code`. */
+type Reply = { readonly value: unknown } | { readonly error: Error; readonly code: unknown };
+
+interface Channel {
+  readonly port: MessagePort;
+  /** The worker sets its only element to 1 when it has started, and after each reply. */
+  readonly isReady: Int32Array;
+}
+
+const START_MILLIS_MAX = 60_000;
+
+/** The worker's program. The worker gets its source text, so it must not use this module's imports or variables. */
+function serve(): void {
+  const { createHash, KeyObject } = process.getBuiltinModule("node:crypto");
+  const { inspect } = process.getBuiltinModule("node:util");
+  const { port, isReady }: Channel = process.getBuiltinModule("node:worker_threads").workerData;
+  const randomResultsMax = 10_000;
+  const randomResults = new Map<string, Promise<unknown>>();
+
+  function fingerprintOf({ method, given, token }: CryptoCall): string {
+    const contents = given.map((each) =>
+      each instanceof CryptoKey ? [each, KeyObject.from(each).export({ format: "jwk" })] : each,
+    );
+    const text = inspect([method, token, contents], {
+      depth: null,
+      maxArrayLength: null,
+      maxStringLength: null,
+    });
+    return createHash("sha256").update(text).digest("base64");
+  }
+
+  async function resultOf(call: CryptoCall): Promise<unknown> {
+    const compute = (): Promise<unknown> =>
+      Reflect.get(crypto.subtle, call.method).apply(crypto.subtle, call.given);
+    // Node.js cannot export every key. A call with such a key gets a new result each time.
+    const fingerprint =
+      call.token === undefined ? undefined : await Promise.try(fingerprintOf, call).catch(() => undefined);
+    if (fingerprint === undefined) return compute();
+    if (randomResults.size === randomResultsMax) randomResults.clear();
+    return randomResults.getOrInsertComputed(fingerprint, compute);
+  }
+
+  function wake(): void {
+    Atomics.store(isReady, 0, 1);
+    Atomics.notify(isReady, 0);
+  }
+
+  port.on("message", async (call: CryptoCall) => {
+    try {
+      port.postMessage({ value: await resultOf(call) });
+    } catch (error) {
+      port.postMessage({ error, code: (error as NodeJS.ErrnoException).code });
+    } finally {
+      wake();
+    }
+  });
+  wake();
+}
+
+let channel: Channel | undefined;
+
+function start(): Channel {
+  const { port1, port2 } = new MessageChannel();
+  const isReady = new Int32Array(new SharedArrayBuffer(4));
+  // Without the options and the environment of this process, the worker does not load a test runner's modules.
+  new Worker(`(${serve})()`, {
+    eval: true,
+    // Exporting a key for its fingerprint is deprecated, which the user cannot act on.
+    execArgv: ["--no-warnings"],
+    env: {},
+    workerData: { port: port2, isReady },
+    transferList: [port2],
+  }).unref();
+  if (Atomics.wait(isReady, 0, 0, START_MILLIS_MAX) === "timed-out")
+    throw new Error("the worker thread that runs crypto.subtle has not started");
+  return { port: port1, isReady };
+}
+
+/** Inside a scope, the start of a worker would be reported as the simulated code's real I/O. */
+function startOutsideScope(): Channel {
+  const scope = runningScope();
+  switchScope(undefined);
+  try {
+    return start();
+  } finally {
+    switchScope(scope);
+  }
+}
+
+/** Returns undefined if an argument cannot be copied to another thread. */
+export function callInWorker(call: CryptoCall): Reply | undefined {
+  const { port, isReady } = (channel ??= startOutsideScope());
+  Atomics.store(isReady, 0, 0);
+  try {
+    port.postMessage(call);
+  } catch {
+    return undefined;
+  }
+  while (Atomics.load(isReady, 0) === 0) Atomics.wait(isReady, 0, 0);
+  return receiveMessageOnPort(port)!.message;
+}
