@@ -87,8 +87,7 @@ export class CallOrder {
   /** Call it before a function with pending operations uses their fake synchronously. `use` names that call or property. */
   beforeUse(service: string, use: string): void {
     if (this.hasOvertaken) return;
-    const activation = runningActivation()!;
-    const pending = this.pendingOf(activation, service);
+    const pending = this.pendingOf(runningActivation()!, service);
     const movesHeld = this.isKept && !this.learnt.has(IS_TRIAL);
     const operations = [...pending].filter(({ isHeld }) => movesHeld || !isHeld);
     if (operations.length === 0) return;
@@ -96,25 +95,50 @@ export class CallOrder {
       this.hasOvertaken = true;
       return;
     }
-    for (const each of operations) pending.delete(each);
-    const { scope, unsent } = activation;
-    const surviving = this.surviving(
-      operations[0]!.caller,
-      unsent.map(({ request }) => request),
-    );
-    const early = operations.filter(({ turn, request }) => turn !== unsent || surviving.has(request));
+    const early = this.takeSurviving(operations, pending);
     for (const { name } of early)
       if (!this.warnings.has(name))
         this.warnings.set(
           name,
           `${name}(...) is made to reach the fake before ${use}, because the test fails without program order. It therefore cannot be delayed or late. Unless the real client keeps that order, await ${name}(...) first.`,
         );
-    const begin = (): void =>
-      this.turns.run(() => {
-        for (const each of early) each.begin();
-      });
-    if (this.learnt.has(IS_CONTROL)) scope.post(begin);
-    else begin();
+    if (this.learnt.has(IS_CONTROL)) runningActivation()!.scope.post(() => this.begin(early));
+    else this.begin(early);
+  }
+
+  /**
+   * Call it before a function releases the lock of a web stream. A real reader lives in the function's process, so the calls that
+   * the function has just made on it, such as `cancel`, always come first.
+   */
+  beforeRelease(service: string, reader: unknown): void {
+    const activation = runningActivation()!;
+    const pending = this.pendingOf(activation, service);
+    const operations = [...pending].filter(
+      ({ turn, owner }) => turn === activation.unsent && owner() === reader,
+    );
+    if (operations.length === 0) return;
+    this.turns.begin();
+    this.begin(this.takeSurviving(operations, pending));
+  }
+
+  /** Removes operations from `pending`, and returns those whose requests no fault will drop. */
+  private takeSurviving(
+    operations: readonly PendingOperation[],
+    pending: Set<PendingOperation>,
+  ): PendingOperation[] {
+    for (const each of operations) pending.delete(each);
+    const { unsent } = runningActivation()!;
+    const surviving = this.surviving(
+      operations[0]!.caller,
+      unsent.map(({ request }) => request),
+    );
+    return operations.filter(({ turn, request }) => turn !== unsent || surviving.has(request));
+  }
+
+  private begin(operations: readonly PendingOperation[]): void {
+    this.turns.run(() => {
+      for (const each of operations) each.begin();
+    });
   }
 
   /**

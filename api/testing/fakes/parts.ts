@@ -13,6 +13,7 @@ import {
   isPending,
   isRemote,
   isStream,
+  isStreamReader,
   type Method,
   methodsOf,
   offers,
@@ -106,7 +107,7 @@ export const hasPendingPromise = (value: unknown, { remedies }: Services, depth 
 
 /** A function reads a stream directly, unless it has to wait for data that another loop will write. */
 export const isAwaitedStream = (value: unknown, { remedies }: Services): boolean =>
-  (isStream(value) || /^(Response|ReadableStream\w+Reader)$/.test(tagOf(value))) && remedies.uses(STREAMS);
+  (isStream(value) || isStreamReader(value) || tagOf(value) === "Response") && remedies.uses(STREAMS);
 
 /** Only a stand-in can give an emitter the relays of its listeners. */
 export const needsRelays = ({ service }: Part, value: unknown, services: Services): boolean =>

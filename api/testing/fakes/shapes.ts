@@ -44,6 +44,9 @@ export const isCollection = (value: unknown): value is Collection => /^(Array|Ma
 export const isStream = (value: unknown): boolean =>
   isObject(value) && ("_readableState" in value || "pipeThrough" in value);
 
+/** The synchronous members of a web stream's reader, `releaseLock` and `closed`, create promises but send no request. */
+export const isStreamReader = (value: unknown): boolean => /^ReadableStream\w+Reader$/.test(tagOf(value));
+
 /** Whether more data may be written to a stream of Node.js. A copy would never get it. */
 export const isOpenStream = (value: object): boolean =>
   !isProxy(value) &&

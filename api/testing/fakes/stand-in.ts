@@ -61,6 +61,7 @@ import {
   isFunction,
   isObject,
   isStream,
+  isStreamReader,
   isThenable,
   type Method,
   offers,
@@ -194,8 +195,10 @@ function readMember({ name, current }: Part, key: string | symbol): unknown {
   const read = (): unknown => Reflect.get(owner, key);
   if (!services?.escapes || !runningActivation() || services.watcher.isInFake || !hasGetter(owner, key))
     return read();
-  return services.escapes.readGetter(`${name}.${String(key)}`, read, (each) =>
-    hasPendingPromise(each, services),
+  return services.escapes.readGetter(
+    `${name}.${String(key)}`,
+    read,
+    (each) => isStreamReader(owner) || hasPendingPromise(each, services),
   );
 }
 
@@ -466,12 +469,10 @@ function callMethod(part: Part, passed: unknown[]): unknown {
       transaction,
       style,
       call,
-      received: (value, isArgument) =>
-        received(
-          isArgument ? { ...argumentOf(part), connection: transaction } : resultOf(part),
-          value,
-          services,
-        ),
+      received(value, isArgument) {
+        if (isArgument) return received({ ...argumentOf(part), connection: transaction }, value, services);
+        return received(resultOf(part), value, services);
+      },
       originalOf: (value) => originalOf(value, part),
     });
     const promise = operation.start(given);
@@ -507,7 +508,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     if (!startsWork && !(result instanceof Promise)) learnt.set(lazy, []);
     return result;
   }
-  if (startsWork) {
+  if (startsWork && !(name.endsWith(".releaseLock") && isStreamReader(owner()))) {
     const warning = services.warn(
       `The work that ${name}(...) starts`,
       isNodeStyle

@@ -4,7 +4,7 @@ import { isProxy } from "../../../sim/structures/plain-data.ts";
 import type { CallOrder } from "./call-order.ts";
 import { type Part, parts } from "./parts.ts";
 import { currentServices } from "./services.ts";
-import { isFunction, isObject, offers, storedIn } from "./shapes.ts";
+import { isFunction, isObject, isStreamReader, offers, storedIn } from "./shapes.ts";
 
 /** Returns undefined if a use overtakes nothing. The checks below are then skipped, because looking a part up can run a getter. */
 function orderFor({ service }: Part): CallOrder | undefined {
@@ -42,6 +42,8 @@ export function callingSynchronously<Call extends { readonly result: unknown }>(
   const order = orderFor(part);
   if (order === undefined) return makeCall();
   const use = `${part.name}(...)`;
+  if (part.name.endsWith(".releaseLock") && isStreamReader(part.owner()))
+    order.beforeRelease(part.service, part.owner());
   order.beforeUse(part.service, use);
   const call = makeCall();
   const owner = part.owner();

@@ -142,10 +142,10 @@ export class Escapes {
   }
 
   /** Calls a fake's getter for a function. Warns if the getter starts work and returns a promise, unless awaiting that is an operation. */
-  readGetter(name: string, read: () => unknown, isOperation: (promise: unknown) => boolean): unknown {
+  readGetter(name: string, read: () => unknown, needsNoWarning: (promise: unknown) => boolean): unknown {
     this.objects.steps++;
     const { result, startsWork } = this.host.watcher.call(read);
-    if (startsWork && tagOf(result) === "Promise" && !isOperation(result))
+    if (startsWork && tagOf(result) === "Promise" && !needsNoWarning(result))
       this.host.caution(
         `Reading ${name}`,
         "it is a getter that starts asynchronous work; make it an async method",

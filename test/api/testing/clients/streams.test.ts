@@ -152,3 +152,58 @@ test("a response that is complete stays as it is when a function is stuck for an
   expect(message).toMatch(/api\.fetch\(\)/);
   expect(message).not.toMatch(/\.text\(/);
 });
+
+/** The ways in which SDKs stop reading a response. */
+const ENDINGS = {
+  async "cancel, release and wait"(reader) {
+    const cancelled = reader.cancel("enough");
+    reader.releaseLock();
+    await cancelled;
+  },
+  async "cancel, wait and release"(reader) {
+    await reader.cancel("enough");
+    reader.releaseLock();
+  },
+  async "watch, cancel and release"(reader) {
+    const closed = reader.closed.catch(() => {});
+    await Promise.all([reader.cancel("enough"), reader.releaseLock(), closed]);
+  },
+  async "release during a read"(reader) {
+    await Promise.allSettled([reader.read(), reader.releaseLock()]);
+  },
+  release: async (reader) => reader.releaseLock(),
+};
+
+const createFeed = () => ({
+  reasons: [],
+  async open() {
+    return new ReadableStream({
+      pull: (sink) => new Promise((resolve) => setTimeout(resolve, 5)).then(() => sink.enqueue("line")),
+      cancel: (reason) => void this.reasons.push(reason),
+    });
+  },
+});
+
+test.each(Object.keys(ENDINGS))(
+  "a reader ends as it does in Node.js, without a warning: %s",
+  async (ending) => {
+    vi.spyOn(console, "warn").mockImplementation(() => {});
+    async function read(service) {
+      const stream = await service.open();
+      const reader = stream.getReader();
+      for (let i = 0; i < 3; i++) await reader.read();
+      await ENDINGS[ending](reader);
+      return stream.locked;
+    }
+    const [real, fake] = [createFeed(), external("feed", createFeed)];
+    const expected = [await read(real), real.reasons];
+    async function body(cluster) {
+      const isLocked = await cluster.withoutFaults(() => cluster.call("f"));
+      expect([isLocked, [...fake.reasons]]).toEqual(expected);
+      await cluster.call("f").catch(() => {});
+      await cluster.settle();
+    }
+    await checkEveryFault({ f: () => read(fake) }, body, { faults: ["timeout", "crash", "stall"], runs: 60 });
+    expect(console.warn.mock.calls).toEqual([]);
+  },
+);
