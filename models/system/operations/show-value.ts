@@ -9,6 +9,8 @@ import { summaryOf } from "./platform-summaries.ts";
 const DEPTH_MAX = 6;
 const ITEMS_MAX = 50;
 const IDENTIFIER = /^[A-Za-z_$][\w$]*$/;
+/** In such a header, an SDK reports on its previous request, which may belong to an earlier run. Stripe and MSAL send one. */
+const TELEMETRY_HEADER = /^x-[\w-]*telemetry$/i;
 
 /** For each handle of an external service, the function that returns its data. Its other fields lead to the whole client. */
 export const handles: WeakMap<object, () => object> = new WeakMap();
@@ -22,7 +24,7 @@ interface Place {
 
 export const showValue = (value: unknown): string => shown(value, { path: [], showsAll: true });
 
-/** Omits what a library may vary between runs: the fields of handles, such as the ID of a query, and the contents of objects such as `Headers`. */
+/** Omits what a library may vary between runs: the fields of handles, such as the ID of a query, headers for telemetry, and the contents of objects such as `Headers`. */
 export const showData = (value: unknown): string => shown(value, { path: [], showsAll: false });
 
 function shown(value: unknown, place: Place): string {
@@ -41,13 +43,13 @@ function shown(value: unknown, place: Place): string {
   if (place.path.length > DEPTH_MAX) return "...";
   const inside = { ...place, path: [...place.path, value] };
   const part = (each: unknown): string => shown(each, inside);
-  if (Array.isArray(value)) return `[${listed(value, part)}]`;
+  if (Array.isArray(value)) return `[${listed(shownEntries(value, place), part)}]`;
   if (value instanceof Map || value instanceof Set)
-    return `${value.constructor.name}([${listed([...value], part)}])`;
+    return `${value.constructor.name}([${listed(shownEntries([...value], place), part)}])`;
   if (dataKindOf(value) === "typedArray") return showBuffer(value as Uint8Array, part);
   const summary = place.showsAll ? summaryOf(value) : undefined;
   if (summary !== undefined) return `${summary.type}(${summary.parts.map(part).join(", ")})`;
-  const fields = readableEntriesOf(value).filter(([, each]) => each !== undefined);
+  const fields = shownEntries(readableEntriesOf(value), place).filter(([, each]) => each !== undefined);
   // A handle, such as a transaction, has no data to show.
   if (typeof fields[0]?.[1] === "function") return "ok";
   if ("seqnum" in value && "record" in value) return showEntry(value, part);
@@ -55,6 +57,15 @@ function shown(value: unknown, place: Place): string {
     `${IDENTIFIER.test(name) ? name : JSON.stringify(name)}: ${part(each)}`;
   return fields.length === 0 ? (temporalText(value) ?? "{}") : `{ ${listed(fields, field)} }`;
 }
+
+const isTelemetry = (entry: unknown): boolean =>
+  Array.isArray(entry) && typeof entry[0] === "string" && TELEMETRY_HEADER.test(entry[0]);
+
+/** Headers are the fields of an object, or the pairs of a list or a map. Only the first items of a list are shown, so a long one is not searched. */
+const shownEntries = <Entry>(entries: readonly Entry[], { showsAll }: Place): readonly Entry[] =>
+  showsAll || entries.length > ITEMS_MAX || !entries.some(isTelemetry)
+    ? entries
+    : entries.filter((each) => !isTelemetry(each));
 
 const listed = <Item>(items: readonly Item[], show: (item: Item) => string): string =>
   [...items.slice(0, ITEMS_MAX).map(show), ...(items.length > ITEMS_MAX ? ["..."] : [])].join(", ");

@@ -3,7 +3,7 @@
 import { pbkdf2Sync, scrypt } from "node:crypto";
 import { promisify } from "node:util";
 import { checkEveryFault, external, runOnce } from "bokisim/testing";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { failureOf } from "../failures.ts";
 
 beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
@@ -63,4 +63,28 @@ test.each([
   const body = (cluster) => tolerant(cluster).then(() => expect.unreachable());
   const { message } = await failureOf(runOnce({ f: () => auth.verify() }, body));
   expect(/has used Node's thread pool \(explanations.test.ts:\d+\)/.test(message)).toBe(blames);
+});
+
+const HEADER_FORMS = {
+  "a list of pairs": (pairs) => pairs,
+  "an object": Object.fromEntries,
+  "a map": (pairs) => new Map(pairs),
+};
+
+describe.each(Object.keys(HEADER_FORMS))("headers in %s", (form) => {
+  test.each([
+    ["X-Stripe-Client-Telemetry", true],
+    ["x-client-last-telemetry", true],
+    ["X-Telemetry-Key", false],
+    ["Idempotency-Key", false],
+  ])("it is tolerated that %s describes the previous run: %s", async (name, isTolerated) => {
+    let count = 0;
+    function f() {
+      const previous = count++ === 0 ? [] : [[name, `request ${count}`]];
+      return db.put({ headers: HEADER_FORMS[form]([["Accept", "*/*"], ...previous]) });
+    }
+    const search = checkEveryFault({ f }, tolerant, FEW);
+    if (isTolerated) expect((await search).runs).toBe(4);
+    else await expect(search).rejects.toThrow("two runs of the test without faults differ");
+  });
 });
