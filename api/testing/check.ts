@@ -5,6 +5,7 @@ import { expectingAwait, reportDoubt, reportWarning } from "./doubts.ts";
 import { differenceOf, failureOf, replayOf } from "./failure.ts";
 import { disableDebuggerSoon } from "./fakes/identity/breakpoints.ts";
 import { faultSpaceOf } from "./fault-space.ts";
+import { warnOfFetchRetries } from "./fetch-retries.ts";
 import { type FurtherRun, furtherRuns, interleaving, retryPairs, type TriedFault } from "./further-runs.ts";
 import { judgedByWaiting } from "./long-wait.ts";
 import { differOnlyInIds } from "./module-state/id-pools.ts";
@@ -198,6 +199,8 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
       if (!racedSeeds.has(race.schedule.seed)) await attemptFurther(race);
     }
   }
+  // This kind of error is opt-in, like an outage. Its runs come last, so that what they learn about the fakes changes no other run.
+  if (space.hasOutages) await warnOfFetchRetries(baseline, tried, run);
   return coverage();
 }
 

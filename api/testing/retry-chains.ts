@@ -46,7 +46,7 @@ export const hasFailedAfterBackoff = (run: Run): boolean =>
  * Returns the request with which the code has retried a lost one. `before` and `after` are the requests of the runs without and with
  * that loss. A loop that only continues with its next item makes no additional request, and so has no retry.
  */
-function retryOf(
+export function retryOf(
   lost: IssuedRequest,
   before: readonly IssuedRequest[],
   after: readonly IssuedRequest[],

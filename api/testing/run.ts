@@ -44,6 +44,7 @@ export interface Run extends RunWithWrappers {
   readonly needsV4: boolean;
   readonly hasReordered: boolean;
   readonly cautions: readonly string[];
+  readonly fetchMethods: ReadonlySet<string>;
   readonly hasConcurrentCalls: boolean;
   /** Whether the body passed before a long fault or a late request had had its effect. */
   readonly passedEarly?: boolean;
@@ -290,6 +291,7 @@ function attempt(
       interruptedFake,
       warnings: [...services.warnings],
       cautions: [...services.cautions],
+      fetchMethods: services.fetchMethods,
       hasConcurrentCalls: cluster.hasConcurrentCalls,
       mayVary,
       omission,

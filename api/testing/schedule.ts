@@ -45,6 +45,8 @@ export interface Schedule {
   readonly waits?: WaitEnds;
   /** Whether the run warns about calls on objects that have escaped from fakes. This changes no operation, so it has no text. */
   readonly watchesEscapes?: boolean;
+  /** The method of a fake whose timeouts get the error of `fetch`. Such a run is only compared with another, and has no text. */
+  readonly failsLikeFetch?: string;
 }
 
 /** For example `seed 1, crash after order#1.6`: a crash after request 6 of the first execution of `order`. */

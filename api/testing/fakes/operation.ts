@@ -112,6 +112,10 @@ function leaveToFake(shared: unknown): void {
 /** The contexts in which fakes have invoked callbacks, if they also have the values of those callbacks' callers. */
 const extendedContexts = new WeakSet<InContext>();
 
+function failLikeFetch(cause: Error): never {
+  throw new TypeError("fetch failed", { cause });
+}
+
 export class Operation implements Passer {
   readonly activation: Activation;
   readonly callee: Callee;
@@ -269,7 +273,8 @@ export class Operation implements Passer {
 
   /** Returns or throws what the real client would after a timeout. */
   private *timedOut(error: Error): FunctionSteps<unknown> {
-    const { onTimeout, name, service } = this.callee;
+    const { name, service } = this.callee;
+    const onTimeout = this.services.failsLikeFetch === name ? failLikeFetch : this.callee.onTimeout;
     if (onTimeout === undefined || this.isAborted) throw error;
     const outcome = yield* awaiting(() => outcomeOf(() => onTimeout(error)));
     // An iterator has no way to return an error, and a loop would take the value for an element.

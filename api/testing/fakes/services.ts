@@ -177,6 +177,10 @@ export class Services {
   private readonly isBeforeV4: boolean;
   /** For each service that functions have called: whether they have called an async method. */
   readonly hasOperations: Map<string, boolean> = new Map();
+  /** The methods that have returned a response of `fetch`, and whose services lack the option `onTimeout`. */
+  readonly fetchMethods: Set<string> = new Set();
+  /** See `Schedule`. */
+  readonly failsLikeFetch: string | undefined;
   /** The synchronous methods that have started asynchronous work, each with its service. */
   readonly startersOfWork: Map<string, string> = new Map();
   /** The number of the fakes' methods that have begun and not ended. */
@@ -195,7 +199,7 @@ export class Services {
     simulation: Simulation,
     monitor: OperationMonitor,
     learnt: Services["learnt"],
-    { isBeforeV3 = false, isBeforeV4 = false, watchesEscapes }: Schedule,
+    { isBeforeV3 = false, isBeforeV4 = false, watchesEscapes, failsLikeFetch }: Schedule,
   ) {
     const trace = monitor.trace!;
     this.learnt = learnt;
@@ -227,6 +231,7 @@ export class Services {
     this.wakeUps = new WakeUps(simulation, trace);
     this.isBeforeV3 = isBeforeV3;
     this.isBeforeV4 = isBeforeV4;
+    this.failsLikeFetch = failsLikeFetch;
     this.simulation = simulation;
     this.scope = new Scope("an external service", () => streamFor(simulation.seed, "external services"));
     this.inherited = new InheritedTimers(this.scope, simulation, this);

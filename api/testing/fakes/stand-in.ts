@@ -60,6 +60,7 @@ import {
   isEmitter,
   isFunction,
   isObject,
+  isResponseOfFetch,
   isStream,
   isStreamReader,
   isThenable,
@@ -471,6 +472,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
       call,
       received(value, isArgument) {
         if (isArgument) return received({ ...argumentOf(part), connection: transaction }, value, services);
+        if (part.onTimeout === undefined && isResponseOfFetch(name, value)) services.fetchMethods.add(name);
         return received(resultOf(part), value, services);
       },
       originalOf: (value) => originalOf(value, part),

@@ -1,0 +1,130 @@
+/** The warning about code that handles the `TypeError` of a real `fetch`. The oracle is that code's requests outside any simulation. */
+
+import { checkEveryFault, external, workflow } from "bokisim/testing";
+import fc from "fast-check";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+
+beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
+afterEach(() => void vi.restoreAllMocks());
+
+const OPTIONS = { faults: ["timeout", "outage"], strict: true };
+const warnings = () => console.warn.mock.calls.flat().filter((text) => text.includes("the real fetch"));
+const tolerant = (cluster) => cluster.call("f").catch(() => cluster.settle());
+
+function onTimeout(cause) {
+  throw new TypeError("fetch failed", { cause });
+}
+
+/** Each decides whether the code retries an error. */
+const POLICIES = {
+  never: () => false,
+  always: () => true,
+  "by class": (error) => error instanceof TypeError,
+  "by message": (error) => error.message === "fetch failed",
+  "by code": (error) => error.code === "ETIMEDOUT",
+  "by the cause's code": (error) => error.cause?.code === "ETIMEDOUT",
+  "unless it is a timeout": (error) => error.code !== "ETIMEDOUT",
+};
+
+/** Each has a fake, and the way to call it. */
+const FAKES = {
+  "a method": [() => ({ request: async () => Response.json({}) }), (api) => api.request()],
+  "a function": [() => async () => new Response(), (api) => api()],
+  "a mock": [
+    () => ({ get: () => Promise.resolve({ ok: true, json: async () => ({}) }) }),
+    (api) => api.get(),
+  ],
+  "a small mock": [() => ({ http: { fetch: async () => ({ ok: true }) } }), (api) => api.http.fetch()],
+};
+
+async function program(send, policies) {
+  for (const policy of policies)
+    await send().catch((error) => (POLICIES[policy](error) ? send() : Promise.reject(error)));
+}
+
+/** Counts the program's requests if the request at this index fails. */
+async function requestsOf(policies, index, error) {
+  let count = 0;
+  await program(async () => count++ === index && Promise.reject(error), policies).catch(() => {});
+  return count;
+}
+
+async function retriesOnlyRealError(policies) {
+  const cause = Object.assign(new Error("timeout"), { code: "ETIMEDOUT" });
+  const real = new TypeError("fetch failed", { cause });
+  for (const index of policies.keys())
+    if ((await requestsOf(policies, index, real)) > (await requestsOf(policies, index, cause))) return true;
+  return false;
+}
+
+const programs = fc.record({
+  policies: fc.array(fc.constantFrom(...Object.keys(POLICIES)), { minLength: 1, maxLength: 3 }),
+  fake: fc.constantFrom(...Object.keys(FAKES)),
+  hasOption: fc.constantFrom(false, false, true),
+  calls: fc.integer({ min: 1, max: 2 }),
+});
+
+test("a search warns exactly if the real error causes a retry that it has not run", { timeout: 0 }, () =>
+  fc.assert(
+    fc.asyncProperty(programs, async ({ policies, fake, hasOption, calls }) => {
+      console.warn.mockClear();
+      const [create, send] = FAKES[fake];
+      const api = external("api", create, hasOption ? { onTimeout } : {});
+      async function body(cluster) {
+        for (let i = 0; i < calls; i++) await tolerant(cluster);
+      }
+      await checkEveryFault({ f: () => program(() => send(api), policies) }, body, OPTIONS);
+      expect(warnings()).toHaveLength(Number(!hasOption && (await retriesOnlyRealError(policies))));
+    }),
+    { seed: 1, numRuns: Number(process.env.FETCH_RUNS ?? 30) },
+  ),
+);
+
+const createApi = () => ({
+  charges: 0,
+  hasOrder: false,
+  async fetch(path) {
+    if (path === "/charge") this.charges++;
+    if (path === "/order") this.hasOrder = true;
+    return new Response();
+  },
+  load: async () => ({ ok: true }),
+});
+
+test("the warning reports a double charge, and its option then finds it", async () => {
+  function search(options) {
+    const api = external("api", createApi, options);
+    // After either error the code makes one further request.
+    const f = async () =>
+      void (await api
+        .fetch("/charge")
+        .catch((error) => api.fetch(error instanceof TypeError ? "/charge" : "/log")));
+    const body = (cluster) => tolerant(cluster).then(() => expect(api.charges).toBeLessThan(2));
+    return checkEveryFault({ f }, body, OPTIONS);
+  }
+  await search();
+  expect(warnings()).toEqual([expect.stringMatching(/^The test fails if api.fetch.*external\("api"/)]);
+  await expect(search({ onTimeout })).rejects.toThrow("less than 2");
+});
+
+test("a workflow that relies on its re-execution after a timeout gets the warning", async () => {
+  const api = external("api", createApi);
+  const f = workflow(async (flow) => {
+    await flow.step(async () => (await api.fetch("/order")).ok);
+    await flow.step(async () => (await api.fetch("/charge")).ok);
+  });
+  const body = (cluster) => tolerant(cluster).then(() => expect(api.charges > 0).toBe(api.hasOrder));
+  await checkEveryFault({ f }, body, OPTIONS);
+  expect(warnings()).toEqual([expect.stringMatching(/^The test fails/)]);
+});
+
+test.each([
+  ["the faults do not include outages", "fetch", {}],
+  ["the method is not a fetch", "load", OPTIONS],
+])("code sees no TypeError if %s", async (_, method, options) => {
+  const api = external("api", createApi);
+  const names = new Set();
+  const f = async () => void (await api[method]().catch(({ name }) => names.add(name)));
+  await checkEveryFault({ f }, tolerant, options);
+  expect([...names]).toEqual([expect.not.stringContaining("TypeError")]);
+});
