@@ -26,22 +26,22 @@ const START_MILLIS_MAX = 60_000;
 
 /** The worker's program. The worker gets its source text, so it must not use this module's imports or variables. */
 function serve(): void {
-  const { createHash, KeyObject } = process.getBuiltinModule("node:crypto");
+  const { hash, KeyObject } = process.getBuiltinModule("node:crypto");
   const { inspect } = process.getBuiltinModule("node:util");
   const { port, isReady }: Channel = process.getBuiltinModule("node:worker_threads").workerData;
   const randomResultsMax = 10_000;
   const randomResults = new Map<string, Promise<unknown>>();
 
+  function contentOf(value: unknown): unknown {
+    if (value instanceof CryptoKey) return [value, KeyObject.from(value).export({ format: "jwk" })];
+    // A message can be large, and `inspect` takes far longer for each byte than a hash does.
+    const bytes = value instanceof ArrayBuffer ? new Uint8Array(value) : value;
+    return ArrayBuffer.isView(bytes) ? hash("sha256", bytes as Uint8Array) : value;
+  }
+
   function fingerprintOf({ method, given, token }: CryptoCall): string {
-    const contents = given.map((each) =>
-      each instanceof CryptoKey ? [each, KeyObject.from(each).export({ format: "jwk" })] : each,
-    );
-    const text = inspect([method, token, contents], {
-      depth: null,
-      maxArrayLength: null,
-      maxStringLength: null,
-    });
-    return createHash("sha256").update(text).digest("base64");
+    const whole = { depth: null, maxArrayLength: null, maxStringLength: null };
+    return hash("sha256", inspect([method, token, given.map(contentOf)], whole));
   }
 
   async function resultOf(call: CryptoCall): Promise<unknown> {

@@ -207,3 +207,22 @@ test.each(Object.keys(ENDINGS))(
     expect(console.warn.mock.calls).toEqual([]);
   },
 );
+
+test("a timer that a stream sets while it is cancelled outlives the function", async () => {
+  const feed = external("feed", () => ({
+    reasons: [],
+    async open() {
+      return new ReadableStream({
+        start: (sink) => void setTimeout(() => sink.enqueue("line"), 5),
+        cancel: async (reason) => void setTimeout(() => this.reasons.push(reason), await 500),
+      });
+    },
+  }));
+  async function f() {
+    const reader = (await feed.open()).getReader();
+    await reader.read();
+    await ENDINGS["cancel, release and wait"](reader);
+  }
+  await runOnce({ f }, (cluster) => cluster.call("f").then(() => cluster.sleep("1s")));
+  expect([...feed.reasons]).toEqual(["enough"]);
+});
