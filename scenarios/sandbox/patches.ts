@@ -9,6 +9,8 @@ export type AnyFunction = (...given: any[]) => unknown;
 /** A built-in module: its CommonJS exports, and its bindings as an ES module. */
 export type Builtin = readonly [exports: object, bindings: object];
 
+type Simulated = (scope: Scope, given: Parameters<AnyFunction>, real: AnyFunction) => unknown;
+
 export class Patches {
   private readonly undo: (() => void)[] = [];
 
@@ -30,11 +32,7 @@ export class Patches {
   }
 
   /** Replaces a function for simulated code. Other code, such as bokisim's own, still gets the real one. */
-  simulate(
-    owner: object,
-    name: string,
-    simulated: (scope: Scope, given: Parameters<AnyFunction>, real: AnyFunction) => unknown,
-  ): void {
+  simulate(owner: object, name: string, simulated: Simulated): void {
     const real = (owner as Record<string, AnyFunction>)[name]!;
     function replacement(this: unknown, ...given: unknown[]): unknown {
       const scope = runningScope();
@@ -45,6 +43,14 @@ export class Patches {
     }
     // Keeps members such as `process.hrtime.bigint` and the hook of `util.promisify`.
     this.set(owner, name, Object.setPrototypeOf(replacement, real));
+  }
+
+  /** Like `simulate`, but keeps a test's mock of the function, whether the test installs it before the run or during it. */
+  simulateUnlessMocked(owner: object, name: string, original: unknown, simulated: Simulated): void {
+    if (Reflect.get(owner, name) !== original) return;
+    this.simulate(owner, name, simulated);
+    const [replacement, undo] = [Reflect.get(owner, name), this.undo.pop()!];
+    this.undo.push(() => Reflect.get(owner, name) === replacement && undo());
   }
 
   /**

@@ -47,7 +47,8 @@ function shown(value: unknown, place: Place): string {
   if (value instanceof Map || value instanceof Set)
     return `${value.constructor.name}([${listed(shownEntries([...value], place), part)}])`;
   if (dataKindOf(value) === "typedArray") return showBuffer(value as Uint8Array, part);
-  const summary = place.showsAll ? summaryOf(value) : undefined;
+  // A stream of zlib has a buffer of uninitialised memory, which differs between any two runs.
+  const summary = place.showsAll || Object.hasOwn(value, "_outBuffer") ? summaryOf(value) : undefined;
   if (summary !== undefined) return `${summary.type}(${summary.parts.map(part).join(", ")})`;
   const fields = shownEntries(readableEntriesOf(value), place).filter(([, each]) => each !== undefined);
   // A handle, such as a transaction, has no data to show.

@@ -57,6 +57,13 @@ export function framesOfUser({ stack }: Site): string[] {
   return first < 0 ? [] : lines.slice(first);
 }
 
+/** Returns the file and the line of each frame in the user's code, innermost first. */
+export const placesOfUser = ({ stack }: Site): string[] =>
+  String(stack)
+    .split("\n")
+    .map(frameOf)
+    .flatMap((frame) => (frame !== undefined && isOfUser(frame.file) ? `${frame.file}:${frame.line}` : []));
+
 /** Returns a place such as `order.ts:12`. Directories are omitted, because they differ between machines. */
 export function sourceLineOf(site: Site): string | undefined {
   const frame = frameOf(framesOfUser(site)[0] ?? "");

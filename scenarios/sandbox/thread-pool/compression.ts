@@ -4,7 +4,7 @@
  * saved before the run, such as `promisify(gzip)`. The handles are undocumented, so a runtime with other ones keeps its thread pool.
  */
 
-import zlib from "node:zlib";
+import type { Zlib } from "node:zlib";
 import { runningScope } from "../../../models/async/scope.ts";
 import { type AnyFunction, Patches } from "../patches.ts";
 
@@ -12,6 +12,7 @@ interface Handle {
   init: AnyFunction;
   write: AnyFunction;
   writeSync: AnyFunction;
+  onerror: AnyFunction;
 }
 
 interface HandleType {
@@ -19,6 +20,9 @@ interface HandleType {
   /** Node's function that continues after a write. It gets the handle as `this`. */
   readonly afterWrite: AnyFunction;
 }
+
+/** Unlike an import, this gives Node's own module even if a test runner has mocked it. */
+const zlib = process.getBuiltinModule("node:zlib");
 
 const FACTORIES = [
   zlib.createInflate,
@@ -28,7 +32,7 @@ const FACTORIES = [
   zlib.createZstdDecompress,
 ];
 
-function handleTypeOf(create: () => zlib.Zlib): HandleType[] {
+function handleTypeOf(create: () => Zlib): HandleType[] {
   function newHandle(): Partial<Handle> | undefined {
     const stream = create();
     const handle = Reflect.get(stream, "_handle");
@@ -52,6 +56,19 @@ function handleTypeOf(create: () => zlib.Zlib): HandleType[] {
   return afterWrite === undefined ? [] : [{ prototype, afterWrite }];
 }
 
+/** Node.js reports the end of a real write in a later tick, through either `afterWrite` or `onerror`. */
+function writeNow(handle: Handle, given: readonly unknown[], afterWrite: AnyFunction): void {
+  const { onerror } = handle;
+  let report = (): unknown => afterWrite.call(handle);
+  handle.onerror = (...details) => (report = () => onerror.apply(handle, details));
+  try {
+    handle.writeSync(...given);
+  } finally {
+    handle.onerror = onerror;
+  }
+  process.nextTick(report);
+}
+
 let handleTypes: readonly HandleType[] | undefined;
 
 export function simulateCompression(patches: Patches): void {
@@ -59,9 +76,7 @@ export function simulateCompression(patches: Patches): void {
   for (const { prototype, afterWrite } of handleTypes) {
     const { write } = prototype;
     patches.set(prototype, "write", function (this: Handle, ...given: unknown[]): unknown {
-      if (runningScope() === undefined) return write.apply(this, given);
-      this.writeSync(...given);
-      return process.nextTick(() => afterWrite.call(this));
+      return runningScope() === undefined ? write.apply(this, given) : writeNow(this, given, afterWrite);
     });
   }
 }

@@ -5,16 +5,18 @@
 
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { runningScope, switchScope } from "../../../models/async/scope.ts";
+import { captureSite } from "../../../models/system/user-code/source-line.ts";
 
 export interface CryptoCall {
   readonly method: string;
   readonly given: readonly unknown[];
   /** Set if the result is random. Calls with the same token and the same arguments get the same result. */
-  readonly token: number | undefined;
+  readonly token: string | undefined;
 }
 
-/** An error crosses threads without its `code`. */
-type Reply = { readonly value: unknown } | { readonly error: Error; readonly code: unknown };
+/** An error crosses threads without its `code`, and a `DOMException` without its `cause`. */
+type Reply =
+  { readonly value: unknown } | { readonly error: Error; readonly code: unknown; readonly cause: unknown };
 
 interface Channel {
   readonly port: MessagePort;
@@ -64,7 +66,8 @@ function serve(): void {
     try {
       port.postMessage({ value: await resultOf(call) });
     } catch (error) {
-      port.postMessage({ error, code: (error as NodeJS.ErrnoException).code });
+      const { code, cause } = error as NodeJS.ErrnoException;
+      port.postMessage({ error, code, cause });
     } finally {
       wake();
     }
@@ -87,16 +90,23 @@ function start(): Channel {
     transferList: [port2],
   }).unref();
   if (Atomics.wait(isReady, 0, 0, START_MILLIS_MAX) === "timed-out")
-    throw new Error("the worker thread that runs crypto.subtle has not started");
+    throw new Error("it has not answered within a minute");
   return { port: port1, isReady };
 }
 
 /** Inside a scope, the start of a worker would be reported as the simulated code's real I/O. */
 function startOutsideScope(): Channel {
-  const scope = runningScope();
+  const scope = runningScope()!;
   switchScope(undefined);
   try {
     return start();
+  } catch (error) {
+    // A test that tolerates failed calls would hide an ordinary error.
+    scope.misuse(
+      `calls crypto.subtle, for which bokisim cannot start a worker thread: ${error}`,
+      captureSite(),
+    );
+    throw error;
   } finally {
     switchScope(scope);
   }

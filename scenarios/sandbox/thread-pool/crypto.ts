@@ -1,10 +1,13 @@
 /** Lets simulated code await cryptography, which Node.js runs in its thread pool. The results are real, and take no simulated time. */
 
-import nodeCrypto from "node:crypto";
 import { types } from "node:util";
 import type { Scope } from "../../../models/async/scope.ts";
+import { captureSite, placesOfUser } from "../../../models/system/user-code/source-line.ts";
 import type { AnyFunction, Patches } from "../patches.ts";
 import { callInWorker } from "./crypto-worker.ts";
+
+/** Unlike an import, this gives Node's own module even if a test runner has mocked it. */
+const nodeCrypto = process.getBuiltinModule("node:crypto");
 
 /** Each of these takes a callback, and has a synchronous counterpart. */
 export const DERIVATION_NAMES: readonly string[] = ["pbkdf2", "scrypt", "hkdf", "argon2"];
@@ -27,20 +30,45 @@ const METHODS = originalsOf(
 /** The algorithms whose signatures or ciphertexts differ from one call to the next. */
 const RANDOMISED = /^(ECDSA|RSA-PSS|RSA-OAEP|ML-DSA)/;
 
-const isRandom = (method: string, given: readonly unknown[]): boolean =>
-  /^(generateKey|encapsulate)/.test(method) ||
-  (/^(sign|encrypt|wrapKey)$/.test(method) &&
-    given.some((each) => types.isCryptoKey(each) && RANDOMISED.test(each.algorithm.name)));
+/** Enough to reach the test's own lines through a library's frames. */
+const FRAMES = 50;
+
+/**
+ * OpenSSL cannot be seeded. A call with a random result therefore gets a token from the run's stream, and a repeated run gets the same
+ * result for it. A test may still hold a key of an earlier run, so the token of a new key also names the lines that have requested it.
+ */
+function tokenOf({ random }: Scope, method: string, given: readonly unknown[]): string | undefined {
+  if (/^(generateKey|encapsulate)/.test(method))
+    return [random.uniform(), ...placesOfUser(captureSite(FRAMES))].join();
+  const isRandomised = given.some((each) => types.isCryptoKey(each) && RANDOMISED.test(each.algorithm.name));
+  return isRandomised && /^(sign|encrypt|wrapKey)$/.test(method) ? String(random.uniform()) : undefined;
+}
+
+const namesOf = (value: object | null): string[] =>
+  value === null ? [] : [...Object.getOwnPropertyNames(value), ...namesOf(Object.getPrototypeOf(value))];
+
+/** Node.js reads an algorithm's inherited fields and getters, and ignores its methods. A copy to another thread does neither. */
+function withOwnFields(value: unknown): unknown {
+  if (Object.prototype.toString.call(value) !== "[object Object]") return value;
+  const fields = namesOf(value as object).map((name) => [name, Reflect.get(value as object, name)]);
+  return Object.fromEntries(
+    fields.filter(([name, field]) => name !== "__proto__" && typeof field !== "function"),
+  );
+}
 
 function callSubtle(scope: Scope, method: string, given: unknown[], real: AnyFunction): unknown {
-  // OpenSSL cannot be seeded. A token from the run's stream lets a repeated run get the same random result again.
-  const token = isRandom(method, given) ? scope.random.uniform() : undefined;
-  const reply = callInWorker({ method, given, token });
+  const reply = callInWorker({
+    method,
+    given: given.map(withOwnFields),
+    token: tokenOf(scope, method, given),
+  });
   // Node.js rejects most arguments that cannot be copied before it uses the thread pool.
   if (reply === undefined) return real(...given);
   if ("value" in reply) return Promise.resolve(reply.value);
-  const { error, code } = reply;
+  const { error, code, cause } = reply;
   if (typeof code === "string") Object.assign(error, { code });
+  if (cause !== undefined)
+    Object.defineProperty(error, "cause", { value: cause, writable: true, configurable: true });
   Error.captureStackTrace(error);
   return Promise.reject(error);
 }
@@ -54,9 +82,9 @@ function derive(name: string, given: unknown[], real: AnyFunction): unknown {
 
 export function simulateCrypto(patches: Patches): void {
   for (const [name, original] of METHODS)
-    if (Reflect.get(subtle, name) === original)
-      patches.simulate(subtle, name, (scope, given, real) => callSubtle(scope, name, given, real));
+    patches.simulateUnlessMocked(subtle, name, original, (scope, given, real) =>
+      callSubtle(scope, name, given, real),
+    );
   for (const [name, original] of DERIVATIONS)
-    if (Reflect.get(nodeCrypto, name) === original)
-      patches.simulate(nodeCrypto, name, (_, given, real) => derive(name, given, real));
+    patches.simulateUnlessMocked(nodeCrypto, name, original, (_, given, real) => derive(name, given, real));
 }

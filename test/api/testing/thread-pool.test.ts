@@ -37,6 +37,13 @@ const chunksOf = (data) => [data.subarray(0, 3), data.subarray(3)];
 const piped = (data, ...streams) => pipeline(Readable.from(chunksOf(data)), ...streams, buffer);
 const through = (data, stream) => new Response(new Blob([data]).stream().pipeThrough(stream)).bytes();
 
+class Algorithm {
+  describe = () => this.name;
+  get name() {
+    return "SHA-1";
+  }
+}
+
 /** Each turns bytes into bytes. Many combinations fail, such as the decryption of a digest. */
 const STEPS = {
   ...Object.fromEntries(SAVED),
@@ -45,6 +52,17 @@ const STEPS = {
   "a digest of text": (data) => subtle.digest("SHA-1", hex(data)),
   "a digest of a function": () => subtle.digest("SHA-1", hex),
   "a digest of a part": (data) => subtle.digest({ name: "SHA-1" }, data.subarray(1)),
+  "an algorithm with a getter and a method": (data) => subtle.digest(new Algorithm(), data),
+  async "a write of an archive"(data) {
+    const events = [];
+    const stream = zlib.createGunzip().resume();
+    stream
+      .on("error", () => events.push("error"))
+      .end(data, (error) => events.push(`written ${error?.code}`));
+    events.push(`destroyed ${stream.destroyed}`);
+    await new Promise((resolve) => stream.on("close", resolve));
+    return events.join();
+  },
   sign: async (data) => subtle.sign("HMAC", await imported(HMAC, "sign"), data),
   "sign with the wrong key": async (data) => subtle.sign("HMAC", await imported(HMAC, "verify"), data),
   verify: async (data) => [Number(await subtle.verify("HMAC", await imported(HMAC, "verify"), data, data))],
@@ -98,7 +116,7 @@ async function outcomesOf({ steps, text, copies }) {
       data = Buffer.from(await STEPS[step](data));
       outcomes.push(nodeCrypto.hash("sha1", data));
     } catch (error) {
-      outcomes.push([error.constructor.name, error.name, error.code, error.message].join());
+      outcomes.push([error.constructor.name, error.name, error.code, error.message, error.cause].join());
     }
   return outcomes;
 }
@@ -181,6 +199,39 @@ test("runs with the same seed get valid signatures for other keys and other mess
       const signature = Buffer.from(await runOnce({ f }, (cluster) => cluster.call("f")), "hex");
       expect(await subtle.verify(CURVE, publicKey, signature, message)).toBe(true);
     }
+});
+
+test("a key that a test has kept from an earlier run differs from a key that another line generates", async () => {
+  const draw = await RANDOM["a new key"]();
+  let kept = "";
+  async function body(cluster) {
+    kept ||= hex(await draw());
+    await cluster.call("f");
+    expect(hex(await draw())).not.toBe(kept);
+  }
+  await checkEveryFault({ f: async () => {} }, body, { faults: [], runs: 3 });
+});
+
+test("runs that upload a stream of zlib do not differ in its uninitialised buffer", async () => {
+  const files = external("files", () => ({ upload: async ({ body }) => (await buffer(body)).length }));
+  let count = 0;
+  function f() {
+    const body = zlib.createGzip();
+    body._outBuffer.fill(count++);
+    return files.upload({ body: body.end("text") });
+  }
+  await checkEveryFault({ f }, (cluster) => cluster.call("f"), { faults: [], runs: 3 });
+});
+
+test("a spy that the body installs outlives the run, and later runs still get results", async () => {
+  const f = async () => hex(await promisify(nodeCrypto.pbkdf2)("a", "b", 1, 4, "sha1"));
+  const expected = await f();
+  const call = (cluster) => cluster.call("f");
+  expect(await runOnce({ f }, (cluster) => vi.spyOn(nodeCrypto, "pbkdf2") && call(cluster))).toBe(expected);
+  expect(nodeCrypto.pbkdf2).toHaveBeenCalledOnce();
+  vi.restoreAllMocks();
+  expect([await runOnce({ f }, call), await f()]).toEqual([expected, expected]);
+  nodeCrypto.pbkdf2 = pbkdf2;
 });
 
 test("a search finds a workflow that generates a key outside a step", async () => {
