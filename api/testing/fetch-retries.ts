@@ -10,25 +10,17 @@ import type { Run } from "./run.ts";
 import type { Schedule } from "./schedule.ts";
 import { hasFailed } from "./shrink.ts";
 
-const RUNS_MAX = 8;
-
 /** Repeats the timeouts of each fake `fetch` with the real error. Warns if the test then fails, or if the code then retries more often. */
 export async function warnOfFetchRetries(
   { schedule, monitor: { requests }, fetchMethods }: Run,
   tried: readonly TriedFault[],
   run: (schedule: Schedule) => Promise<Run>,
 ): Promise<void> {
-  const places = new Set<string>();
   const warned = new Set<string | undefined>();
   for (const { fault, later } of tried) {
     if (fault.kind !== "timeout" || fault.when !== "after") continue;
     const lost = requests.find((each) => isSamePoint(each, fault));
     if (lost?.within === undefined || !fetchMethods.has(lost.within) || warned.has(lost.service)) continue;
-    // Another call of the same function probably runs the same code.
-    const place = `${lost.method} ${lost.operation}`;
-    if (places.has(place)) continue;
-    if (places.size === RUNS_MAX) return;
-    places.add(place);
     const converted = await run({ ...schedule, faults: [fault], failsLikeFetch: lost.within });
     if (!hasFailed(converted) && retryOf(lost, later, converted.monitor.requests) === undefined) continue;
     warned.add(lost.service);
@@ -36,7 +28,7 @@ export async function warnOfFetchRetries(
       ? `The test fails if ${lost.within}(...) loses its reply and throws a TypeError, as the real fetch does. It has passed only with bokisim's own timeout error.`
       : `The code makes a further request if ${lost.within}(...) throws a TypeError, as the real fetch does. It does not after bokisim's own timeout error, so the search has not checked that path.`;
     console.warn(
-      `${finding} Give external("${lost.service}", ...) the option onTimeout(cause) { throw new TypeError("fetch failed", { cause }); }.`,
+      `${finding} Give external("${lost.service}", ...) the option onTimeout(cause) { throw new TypeError("fetch failed", { cause }); }. If the real client has other errors, throw one of those there.`,
     );
   }
 }

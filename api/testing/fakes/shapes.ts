@@ -49,7 +49,10 @@ export const isStreamReader = (value: unknown): boolean => /^ReadableStream\w+Re
 
 /** Whether a method's result is a `Response`, or a mock of one. */
 export const isResponseOfFetch = (method: string, value: unknown): boolean =>
-  isObject(value) && !isProxy(value) && "ok" in value && ("json" in value || /fetch$/i.test(method));
+  isObject(value) &&
+  !isProxy(value) &&
+  "ok" in value &&
+  (isFunction(storedIn(value, "json")) || /fetch$/i.test(method));
 
 /** Whether more data may be written to a stream of Node.js. A copy would never get it. */
 export const isOpenStream = (value: object): boolean =>

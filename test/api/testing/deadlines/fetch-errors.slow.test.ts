@@ -88,7 +88,7 @@ const createApi = () => ({
     if (path === "/order") this.hasOrder = true;
     return new Response();
   },
-  load: async () => ({ ok: true }),
+  load: async () => ({ ok: true, json: {} }),
 });
 
 test("the warning reports a double charge, and its option then finds it", async () => {
@@ -127,4 +127,11 @@ test.each([
   const f = async () => void (await api[method]().catch(({ name }) => names.add(name)));
   await checkEveryFault({ f }, tolerant, options);
   expect([...names]).toEqual([expect.not.stringContaining("TypeError")]);
+});
+
+test("a retry is noticed after many other requests", async () => {
+  const api = external("api", createApi);
+  const f = () => program(() => api.fetch(), [...Array(10).fill("never"), "by class"]).then(() => {});
+  await checkEveryFault({ f }, tolerant, OPTIONS);
+  expect(warnings()).toHaveLength(1);
 });
