@@ -272,14 +272,15 @@ export class Scope {
     return running === this && !this.isOver && this.afterEnd === undefined;
   }
 
-  /** Returns the promise of an operation. `begin` receives the function that settles it. */
+  /** Returns the promise of an operation. `begin` receives the function that settles it. An optional operation needs no `await`. */
   promise<Value>(
     name: string,
     site: Site,
     begin: (settle: (outcome: Outcome) => void) => void,
+    isOptional = false,
   ): Promise<Value> {
     const promised: Promised = { name, site, isAwaited: false, isSettled: false };
-    this.unfinished.add(promised);
+    if (!isOptional) this.unfinished.add(promised);
     this.latest = site;
     let settle!: (outcome: Outcome) => void;
     const promise = WatchedPromise.of<Value>(promised, (resolve, reject) => {
@@ -336,4 +337,4 @@ export const RUN_IS_OVER = "the run of this call is over";
 const REFUSALS_MAX = 100;
 
 const NOTHING_SHARED =
-  "Calls run in separate processes, so they cannot share a promise or a lock through a module variable, and they cannot wait for real I/O, import() or Node's thread pool. If node:crypto uses that pool, as in generateKeyPair or a promisify(scrypt) at the top of a module, call the synchronous function instead. A limiter or a mutex in a module variable is shared by all simulated processes, and a crashed call never releases it; create it inside the function. If the promise only caches a read, a test can fill that cache with a call in cluster.withoutFaults(...)";
+  "Calls run in separate processes, so they cannot share a promise or a lock through a module variable, and they cannot wait for real I/O, import() or Node's thread pool. node:crypto uses that pool in generateKeyPair, and in a function that a spy or a promisify(scrypt) has saved before the run; call a synchronous function instead. A limiter or a mutex in a module variable is shared by all simulated processes, and a crashed call never releases it; create it inside the function. If the promise only caches a read, a test can fill that cache with a call in cluster.withoutFaults(...)";

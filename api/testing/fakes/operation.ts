@@ -250,7 +250,7 @@ export class Operation implements Passer {
     const target = { name, service, isOrdered, isIndirect: callee.isIndirect || inContext !== undefined };
     this.caller.endListeners.add(this.close);
     const steps = this.steps(target, origin?.given ?? given, begin, inCaller);
-    return activation.scope.promise(name, this.site, (settle) =>
+    const drive = (settle: (outcome: Outcome) => void): void =>
       untilAborted(
         callee.obeysSignals ? this.signals : [],
         (end) => activation.drive(steps, end),
@@ -258,8 +258,10 @@ export class Operation implements Passer {
           settle(outcome);
           if (isAborted) this.abort(outcome);
         },
-      ),
-    );
+      );
+    // An SDK that stops reading a response does not wait for the cancellation, and the user cannot add that `await`.
+    const isOptional = name.endsWith(".cancel") && tagOf(callee.owner()).startsWith("ReadableStream");
+    return activation.scope.promise(name, this.site, drive, isOptional);
   }
 
   private abort(outcome: Outcome): void {

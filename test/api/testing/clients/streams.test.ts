@@ -168,6 +168,10 @@ const ENDINGS = {
     const closed = reader.closed.catch(() => {});
     await Promise.all([reader.cancel("enough"), reader.releaseLock(), closed]);
   },
+  async "cancel without waiting, and release"(reader) {
+    reader.cancel("enough").catch(() => {});
+    reader.releaseLock();
+  },
   async "release during a read"(reader) {
     await Promise.allSettled([reader.read(), reader.releaseLock()]);
   },
@@ -225,4 +229,10 @@ test("a timer that a stream sets while it is cancelled outlives the function", a
   }
   await runOnce({ f }, (cluster) => cluster.call("f").then(() => cluster.sleep("1s")));
   expect([...feed.reasons]).toEqual(["enough"]);
+});
+
+test("a fake's own method with the name cancel still needs an await", async () => {
+  const orders = external("orders", () => ({ async cancel() {} }));
+  const f = async () => void orders.cancel();
+  await expect(runOnce({ f }, (cluster) => cluster.call("f"))).rejects.toThrow("never awaits orders.cancel");
 });
