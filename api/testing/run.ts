@@ -73,7 +73,7 @@ export interface Run extends RunWithWrappers {
   readonly guesses: readonly string[];
   /** The warnings of `ContextReads` and the hints of `TimerHints` and `LeftTimers`, which may explain a failure. */
   readonly hints: readonly string[];
-  /** Describes the bugs that have failed only a call, because they were inside an `AggregateError`. */
+  /** Describes the bugs that have failed only a call, because they were inside an `AggregateError`, and each tolerated lack of an `await`. */
   readonly hiddenBugs: readonly string[];
   /** Whether the run has used program order. */
   readonly keepsOrder: boolean;
@@ -306,7 +306,7 @@ function attempt(
         ...cluster.leftTimers.hints,
         ...services.threadPoolHints,
       ],
-      hiddenBugs: [...new Set(scopes.flatMap(hiddenBugOf))],
+      hiddenBugs: [...new Set(scopes.flatMap((each) => [...hiddenBugOf(each), ...missingAwaitOf(each)]))],
       keepsOrder: services.order.isKept,
       reordering: services.order.reordering,
       overtaker: services.order.overtaker,
@@ -350,6 +350,14 @@ function hiddenBugOf({ who, hiddenBug }: Scope): string[] {
   ];
 }
 
+function missingAwaitOf({ who, toleratedOperation }: Scope): string[] {
+  if (toleratedOperation === undefined) return [];
+  const line = sourceLineOf(toleratedOperation.site);
+  return [
+    `${who} returned without awaiting ${toleratedOperation.name}(...)${line ? ` in ${line}` : ""}, so the test may not have checked that operation. Add the missing "await". For deliberate background work, await it in its helper, and set the option allowsBackgroundWork.`,
+  ];
+}
+
 function omissionIn(executions: readonly TracedCall[], { nameOf }: TestDeployment): string | undefined {
   const workflows = executions.filter(({ steps }) => steps !== undefined);
   const longest = new Map(
@@ -374,7 +382,7 @@ function execute(cluster: SimulatedCluster, scope: Scope, body: Body, workMax: n
     },
     (outcome) => {
       end = outcome;
-      if ("value" in outcome) scope.expectAwaited();
+      if ("value" in outcome) scope.expectAwaited("body");
       scope.isOver = true;
     },
   );

@@ -108,6 +108,6 @@ function* runHandler(scope: Scope, code: () => Promise<unknown>): FunctionSteps<
   }
   if (isSteps(value))
     throw userCodeError(`${scope.who} returned a generator; use the methods of its context`);
-  scope.expectAwaited();
+  scope.expectAwaited("function");
   return value;
 }

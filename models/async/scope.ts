@@ -59,6 +59,8 @@ interface Promised {
   readonly site: Site;
   isAwaited: boolean;
   isSettled: boolean;
+  /** Whether the code had used Node's thread pool before it started the operation. */
+  readonly followsThreadPool: boolean;
 }
 
 /** A promise that notices whether anything waits for it. `await` calls `then`, because this is a subclass. */
@@ -116,6 +118,10 @@ export class Scope {
   hasResumedOther = false;
   /** Whether the code has returned without awaiting one of its operations. */
   hasLeftOperation = false;
+  /** Whether the code has started cryptography or compression that Node.js runs in its thread pool. */
+  hasUsedThreadPool = false;
+  /** An operation that a function has not awaited, and that causes only a warning. See `expectAwaited`. */
+  toleratedOperation: Pick<Promised, "name" | "site"> | undefined;
   /** The first bug, such as a `TypeError`, inside an `AggregateError` that the code did not catch. */
   hiddenBug: unknown;
   /** Rejects the promise of each open operation. */
@@ -279,7 +285,13 @@ export class Scope {
     begin: (settle: (outcome: Outcome) => void) => void,
     isOptional = false,
   ): Promise<Value> {
-    const promised: Promised = { name, site, isAwaited: false, isSettled: false };
+    const promised: Promised = {
+      name,
+      site,
+      isAwaited: false,
+      isSettled: false,
+      followsThreadPool: this.hasUsedThreadPool,
+    };
     if (!isOptional) this.unfinished.add(promised);
     this.latest = site;
     let settle!: (outcome: Outcome) => void;
@@ -304,15 +316,19 @@ export class Scope {
     return promise;
   }
 
-  /** Call it when the code has returned. Fails if the code has forgotten an `await`. */
-  expectAwaited(): void {
-    const unfinished = [...this.unfinished];
-    const ignored = unfinished.find(({ isAwaited }) => !isAwaited);
-    const open =
-      this.mayAbandon || this.allowsBackgroundWork
-        ? undefined
-        : unfinished.find(({ isSettled }) => !isSettled);
-    this.hasLeftOperation = (ignored ?? open) !== undefined;
+  /**
+   * Call it when the code has returned. Fails if the code has forgotten an `await`. A released function may leave background work that
+   * begins in Node's thread pool, so its operations after such work are tolerated.
+   */
+  expectAwaited(kind: "function" | "body"): void {
+    const mayLeave = this.mayAbandon || this.allowsBackgroundWork;
+    const left = [...this.unfinished].filter(
+      ({ isAwaited, isSettled }) => !isAwaited || !(isSettled || mayLeave),
+    );
+    this.hasLeftOperation = left.length > 0;
+    const forgotten = left.filter(({ followsThreadPool }) => kind === "body" || !followsThreadPool);
+    if (forgotten.length === 0) this.toleratedOperation = left[0];
+    const [ignored, open] = [forgotten.find(({ isAwaited }) => !isAwaited), forgotten[0]];
     if (ignored !== undefined)
       this.misuse(`never awaits ${ignored.name}(...); add the missing "await"`, ignored.site);
     else if (open !== undefined)

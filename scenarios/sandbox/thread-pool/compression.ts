@@ -76,7 +76,10 @@ export function simulateCompression(patches: Patches): void {
   for (const { prototype, afterWrite } of handleTypes) {
     const { write } = prototype;
     patches.set(prototype, "write", function (this: Handle, ...given: unknown[]): unknown {
-      return runningScope() === undefined ? write.apply(this, given) : writeNow(this, given, afterWrite);
+      const scope = runningScope();
+      if (scope === undefined) return write.apply(this, given);
+      scope.hasUsedThreadPool = true;
+      return writeNow(this, given, afterWrite);
     });
   }
 }

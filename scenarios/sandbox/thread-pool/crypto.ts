@@ -57,6 +57,7 @@ function withOwnFields(value: unknown): unknown {
 }
 
 function callSubtle(scope: Scope, method: string, given: unknown[], real: AnyFunction): unknown {
+  scope.hasUsedThreadPool = true;
   const reply = callInWorker({
     method,
     given: given.map(withOwnFields),
@@ -73,9 +74,10 @@ function callSubtle(scope: Scope, method: string, given: unknown[], real: AnyFun
   return Promise.reject(error);
 }
 
-function derive(name: string, given: unknown[], real: AnyFunction): unknown {
+function derive(scope: Scope, name: string, given: unknown[], real: AnyFunction): unknown {
   const callback = given.at(-1);
   if (typeof callback !== "function") return real(...given);
+  scope.hasUsedThreadPool = true;
   const key: unknown = Reflect.get(nodeCrypto, `${name}Sync`)(...given.slice(0, -1));
   return process.nextTick(callback, null, key);
 }
@@ -86,5 +88,7 @@ export function simulateCrypto(patches: Patches): void {
       callSubtle(scope, name, given, real),
     );
   for (const [name, original] of DERIVATIONS)
-    patches.simulateUnlessMocked(nodeCrypto, name, original, (_, given, real) => derive(name, given, real));
+    patches.simulateUnlessMocked(nodeCrypto, name, original, (scope, given, real) =>
+      derive(scope, name, given, real),
+    );
 }

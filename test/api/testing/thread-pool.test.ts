@@ -242,12 +242,25 @@ test("a search finds a workflow that generates a key outside a step", async () =
   ).rejects.toThrow("not deterministic");
 });
 
-test("a forgotten await is reported even if the helper first signs and compresses", async () => {
-  const f = async ({ append }) =>
-    void STEPS.sign(KEY)
-      .then(STEPS.gzip)
-      .then(() => append([1], 8));
-  await expect(runOnce({ f }, (cluster) => cluster.call("f"))).rejects.toThrow("was still running");
+test.each(["sign", "gzip", "scrypt"])(
+  "background work that begins with %s causes only a warning",
+  async (step) => {
+    const f = async () => void STEPS[step](KEY).then(() => worker.run({ steps: [], text: "" }));
+    const body = (cluster) => cluster.call("f");
+    await runOnce({ f }, body, { strict: true, allowsBackgroundWork: true });
+    expect(console.warn).not.toHaveBeenCalled();
+    await runOnce({ f }, body, { strict: true });
+    expect(console.warn).toHaveBeenCalledExactlyOnceWith(
+      expect.stringMatching(/^f returned without awaiting worker.run\(...\) in thread-pool.test.ts:\d+/),
+    );
+  },
+);
+
+test("a forgotten await before such work, or in the body, is an error", async () => {
+  const f = async ({ append }) => void (append([1], 8) && (await STEPS.digest(KEY)));
+  await expect(runOnce({ f }, (cluster) => cluster.call("f"))).rejects.toThrow("never awaits append");
+  const body = async (cluster) => void ((await STEPS.digest(KEY)) && cluster.call("f"));
+  await expect(runOnce({ f: async () => {} }, body)).rejects.toThrow("never awaits cluster.call");
 });
 
 test.each([
