@@ -1,5 +1,6 @@
 /** Runs the body of a test once. The body and the simulation take turns, in one synchronous call. */
 
+import { missingAwaitOf } from "../../models/async/missing-await.ts";
 import { Scope } from "../../models/async/scope.ts";
 import { COMBINED_INVARIANTS } from "../../models/nightcore-boki/invariants.ts";
 import type { OperationMonitor } from "../../models/system/operations/monitor.ts";
@@ -347,14 +348,6 @@ function hiddenBugOf({ who, hiddenBug }: Scope): string[] {
   const { name, message } = hiddenBug;
   return [
     `${who} failed with an AggregateError that may hide a bug, because it contains this error${line ? ` from ${line}` : ""}: ${name}: ${message}`,
-  ];
-}
-
-function missingAwaitOf({ who, toleratedOperation }: Scope): string[] {
-  if (toleratedOperation === undefined) return [];
-  const line = sourceLineOf(toleratedOperation.site);
-  return [
-    `${who} returned without awaiting ${toleratedOperation.name}(...)${line ? ` in ${line}` : ""}, so the test may not have checked that operation. Add the missing "await". For deliberate background work, await it in its helper, and set the option allowsBackgroundWork.`,
   ];
 }
 

@@ -22,6 +22,7 @@ import { isMisuse, userCodeError } from "../system/user-code/user-code-error.ts"
 import { activate, awaiting } from "./activation.ts";
 import { type Context, contextOf, type Data } from "./context.ts";
 import { type Flow, type FlowWithStep, runFlow } from "./flow.ts";
+import { warnOfMissingAwait } from "./missing-await.ts";
 import type { Scope } from "./scope.ts";
 
 /** An async function. It takes and returns plain data. */
@@ -109,5 +110,6 @@ function* runHandler(scope: Scope, code: () => Promise<unknown>): FunctionSteps<
   if (isSteps(value))
     throw userCodeError(`${scope.who} returned a generator; use the methods of its context`);
   scope.expectAwaited("function");
+  warnOfMissingAwait(scope);
   return value;
 }
