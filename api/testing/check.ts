@@ -199,7 +199,7 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
       if (!racedSeeds.has(race.schedule.seed)) await attemptFurther(race);
     }
   }
-  // This kind of error is opt-in, like an outage. Its runs come last, so that what they learn about the fakes changes no other run.
+  // Like an outage, the `TypeError` of `fetch` is opt-in. Its runs come last, so that they cannot change how other runs treat the fakes.
   if (space.hasOutages) await warnOfFetchRetries(baseline, tried, run);
   return coverage();
 }

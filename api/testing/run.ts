@@ -74,7 +74,7 @@ export interface Run extends RunWithWrappers {
   readonly guesses: readonly string[];
   /** The warnings of `ContextReads` and the hints of `TimerHints` and `LeftTimers`, which may explain a failure. */
   readonly hints: readonly string[];
-  /** Describes the bugs that have failed only a call, because they were inside an `AggregateError`, and each tolerated lack of an `await`. */
+  /** Describes the bugs that have failed only a call, because they were inside an `AggregateError`, and each missing `await` that causes only a warning. */
   readonly hiddenBugs: readonly string[];
   /** Whether the run has used program order. */
   readonly keepsOrder: boolean;

@@ -45,7 +45,7 @@ export interface Schedule {
   readonly waits?: WaitEnds;
   /** Whether the run warns about calls on objects that have escaped from fakes. This changes no operation, so it has no text. */
   readonly watchesEscapes?: boolean;
-  /** The method of a fake whose timeouts get the error of `fetch`. Such a run is only compared with another, and has no text. */
+  /** The method of a fake whose timeouts get the `TypeError` of `fetch`. Such a run only decides a warning, and has no replay string. */
   readonly failsLikeFetch?: string;
 }
 

@@ -59,7 +59,7 @@ interface Promised {
   readonly site: Site;
   isAwaited: boolean;
   isSettled: boolean;
-  /** Whether the code had used Node's thread pool before it started the operation. */
+  /** Whether the code had got a result from Node's thread pool before it started the operation. */
   readonly followsThreadPool: boolean;
 }
 
@@ -118,8 +118,8 @@ export class Scope {
   hasResumedOther = false;
   /** Whether the code has returned without awaiting one of its operations. */
   hasLeftOperation = false;
-  /** Whether the code has started cryptography or compression that Node.js runs in its thread pool. */
-  hasUsedThreadPool = false;
+  /** Whether the code has got a result of cryptography or compression, which Node.js runs in its thread pool. */
+  hasThreadPoolResult = false;
   /** An operation that a function has not awaited, and that causes only a warning. See `expectAwaited`. */
   toleratedOperation: Pick<Promised, "name" | "site"> | undefined;
   /** The first bug, such as a `TypeError`, inside an `AggregateError` that the code did not catch. */
@@ -290,7 +290,7 @@ export class Scope {
       site,
       isAwaited: false,
       isSettled: false,
-      followsThreadPool: this.hasUsedThreadPool,
+      followsThreadPool: this.hasThreadPoolResult,
     };
     if (!isOptional) this.unfinished.add(promised);
     this.latest = site;
@@ -317,8 +317,8 @@ export class Scope {
   }
 
   /**
-   * Call it when the code has returned. Fails if the code has forgotten an `await`. A released function may leave background work that
-   * begins in Node's thread pool, so its operations after such work are tolerated.
+   * Call it when the code has returned. Fails if the code has forgotten an `await`. In a function, an operation that follows a result
+   * from Node's thread pool causes only a warning, because released tests of functions with such background work must keep passing.
    */
   expectAwaited(kind: "function" | "body"): void {
     const mayLeave = this.mayAbandon || this.allowsBackgroundWork;

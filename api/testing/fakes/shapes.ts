@@ -51,7 +51,7 @@ export const isStreamReader = (value: unknown): boolean => /^ReadableStream\w+Re
 export const isResponseOfFetch = (method: string, value: unknown): boolean =>
   isObject(value) &&
   !isProxy(value) &&
-  "ok" in value &&
+  ("ok" in value || typeof storedIn(value, "status") === "number") &&
   (isFunction(storedIn(value, "json")) || /fetch$/i.test(method));
 
 /** Whether more data may be written to a stream of Node.js. A copy would never get it. */

@@ -78,7 +78,7 @@ export function simulateCompression(patches: Patches): void {
     patches.set(prototype, "write", function (this: Handle, ...given: unknown[]): unknown {
       const scope = runningScope();
       if (scope === undefined) return write.apply(this, given);
-      scope.hasUsedThreadPool = true;
+      process.nextTick(() => (scope.hasThreadPoolResult = true));
       return writeNow(this, given, afterWrite);
     });
   }

@@ -30,7 +30,7 @@ const METHODS = originalsOf(
 /** The algorithms whose signatures or ciphertexts differ from one call to the next. */
 const RANDOMISED = /^(ECDSA|RSA-PSS|RSA-OAEP|ML-DSA)/;
 
-/** Enough to reach the test's own lines through a library's frames. */
+/** The depth of a stack trace that reaches the test's own lines through a library's frames. */
 const FRAMES = 50;
 
 /**
@@ -57,7 +57,7 @@ function withOwnFields(value: unknown): unknown {
 }
 
 function callSubtle(scope: Scope, method: string, given: unknown[], real: AnyFunction): unknown {
-  scope.hasUsedThreadPool = true;
+  queueMicrotask(() => (scope.hasThreadPoolResult = true));
   const reply = callInWorker({
     method,
     given: given.map(withOwnFields),
@@ -77,9 +77,11 @@ function callSubtle(scope: Scope, method: string, given: unknown[], real: AnyFun
 function derive(scope: Scope, name: string, given: unknown[], real: AnyFunction): unknown {
   const callback = given.at(-1);
   if (typeof callback !== "function") return real(...given);
-  scope.hasUsedThreadPool = true;
   const key: unknown = Reflect.get(nodeCrypto, `${name}Sync`)(...given.slice(0, -1));
-  return process.nextTick(callback, null, key);
+  return process.nextTick(() => {
+    scope.hasThreadPoolResult = true;
+    callback(null, key);
+  });
 }
 
 export function simulateCrypto(patches: Patches): void {

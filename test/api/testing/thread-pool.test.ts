@@ -256,6 +256,14 @@ test.each(["sign", "gzip", "scrypt"])(
   },
 );
 
+test.each(["digest", "gzip", "scrypt"])(
+  "a forgotten await is an error while %s has no result yet",
+  async (step) => {
+    const f = async ({ append }) => void (STEPS[step](KEY) && append([1], 8));
+    await expect(runOnce({ f }, (cluster) => cluster.call("f"))).rejects.toThrow("never awaits append");
+  },
+);
+
 test("a forgotten await before such work, or in the body, is an error", async () => {
   const f = async ({ append }) => void (append([1], 8) && (await STEPS.digest(KEY)));
   await expect(runOnce({ f }, (cluster) => cluster.call("f"))).rejects.toThrow("never awaits append");

@@ -34,6 +34,7 @@ const FAKES = {
     () => ({ get: () => Promise.resolve({ ok: true, json: async () => ({}) }) }),
     (api) => api.get(),
   ],
+  "a mock with a status": [() => ({ fetch: async () => ({ status: 200 }) }), (api) => api.fetch()],
   "a small mock": [() => ({ http: { fetch: async () => ({ ok: true }) } }), (api) => api.http.fetch()],
 };
 
