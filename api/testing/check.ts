@@ -2,10 +2,10 @@
 
 import { deploymentOf, methodOf, type TestDeployment } from "./deployment.ts";
 import { expectingAwait, reportDoubt, reportWarning } from "./doubts.ts";
+import { ErrorHandling } from "./error-handling.ts";
 import { differenceOf, failureOf, replayOf } from "./failure.ts";
 import { disableDebuggerSoon } from "./fakes/identity/breakpoints.ts";
 import { faultSpaceOf } from "./fault-space.ts";
-import { warnOfFetchRetries } from "./fetch-retries.ts";
 import { type FurtherRun, furtherRuns, interleaving, retryPairs, type TriedFault } from "./further-runs.ts";
 import { judgedByWaiting } from "./long-wait.ts";
 import { differOnlyInIds } from "./module-state/id-pools.ts";
@@ -113,10 +113,13 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
     );
 
   const hasSeveralCalls = new Set(operations.map(({ method, call }) => `${method} ${call}`)).size > 1;
+  const errorHandling = new ErrorHandling();
+  errorHandling.note(baseline);
   async function attempt(schedule: Schedule, provesNothing?: (run: Run) => boolean): Promise<Run> {
     counts.runs++;
     const result = await judgedByWaiting(await withShortenedFault(await run(schedule), run), run);
     doubtOnce(result);
+    if ("value" in result.outcome) errorHandling.note(result);
     if (!hasFailed(result) || provesNothing?.(result)) return result;
     const smallest = await shrunk(result, run, hasSeveralCalls);
     const context = { subject: `Run ${counts.runs} failed`, hasReplay: true };
@@ -199,8 +202,9 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
       if (!racedSeeds.has(race.schedule.seed)) await attemptFurther(race);
     }
   }
-  // Like an outage, the `TypeError` of `fetch` is opt-in. Its runs come last, so that they cannot change how other runs treat the fakes.
-  if (space.hasOutages) await warnOfFetchRetries(baseline, tried, run);
+  // Like an outage, a real client's error is opt-in. Its runs come last, so that they cannot change how other runs treat the fakes.
+  if (space.hasOutages) await errorHandling.warnAfterRepeating(run);
+  else errorHandling.warnWithoutRepeating();
   return coverage();
 }
 

@@ -22,6 +22,7 @@ import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/ver
 import { isIgnored, mistakenIn, stuckIn } from "./fakes/node-callbacks.ts";
 import { overloadsIn } from "./fakes/overloads.ts";
 import { withServices } from "./fakes/services.ts";
+import type { ExpectedErrors } from "./fakes/timeouts/expected-errors.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state/abandoned-calls.ts";
 import { IdPools, POOL_CONFIRMATIONS, renewsPools } from "./module-state/id-pools.ts";
 import type { Schedule } from "./schedule.ts";
@@ -45,7 +46,7 @@ export interface Run extends RunWithWrappers {
   readonly needsV4: boolean;
   readonly hasReordered: boolean;
   readonly cautions: readonly string[];
-  readonly fetchMethods: ReadonlySet<string>;
+  readonly expectedErrors: ExpectedErrors;
   readonly hasConcurrentCalls: boolean;
   /** Whether the body passed before a long fault or a late request had had its effect. */
   readonly passedEarly?: boolean;
@@ -224,7 +225,9 @@ function attempt(
         services.stored.watchPromises(services.scope);
         services.contextReads.watchStorages();
       }
-      const ending = pools.watchDuring(() => execute(cluster, scope, body, workMax));
+      const run = (): Ending => pools.watchDuring(() => execute(cluster, scope, body, workMax));
+      const mayTimeOut = serviceNames.size > 0 && schedule.faults.length > 0;
+      const ending = mayTimeOut ? services.expectedErrors.watchDuring(run) : run();
       interruptedFake = services.runningMethods > 0;
       return ending;
     });
@@ -292,7 +295,7 @@ function attempt(
       interruptedFake,
       warnings: [...services.warnings],
       cautions: [...services.cautions],
-      fetchMethods: services.fetchMethods,
+      expectedErrors: services.expectedErrors,
       hasConcurrentCalls: cluster.hasConcurrentCalls,
       mayVary,
       omission,

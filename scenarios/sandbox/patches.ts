@@ -14,11 +14,11 @@ type Simulated = (scope: Scope, given: Parameters<AnyFunction>, real: AnyFunctio
 export class Patches {
   private readonly undo: (() => void)[] = [];
 
-  set(owner: object, name: string, value: unknown): void {
+  set(owner: object, name: PropertyKey, value: unknown): void {
     this.define(owner, name, { value, writable: true });
   }
 
-  define(owner: object, name: string, member: PropertyDescriptor): void {
+  define(owner: object, name: PropertyKey, member: PropertyDescriptor): void {
     const before = Object.getOwnPropertyDescriptor(owner, name);
     Object.defineProperty(owner, name, {
       ...member,

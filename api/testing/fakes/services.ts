@@ -41,6 +41,7 @@ import type { CallWithCallback } from "./node-callbacks.ts";
 import type { PredictedCall } from "./overloads.ts";
 import { isConsumed, isUntouched, type Method, partsIn } from "./shapes.ts";
 import { StrayCalls } from "./stray-calls.ts";
+import { ExpectedErrors } from "./timeouts/expected-errors.ts";
 import { InheritedTimers } from "./timers/inherited-timers.ts";
 import { TimerHints } from "./timers/timer-hints.ts";
 import { unrefUnusedTimers } from "./timers/unused-timers.ts";
@@ -177,10 +178,9 @@ export class Services {
   private readonly isBeforeV4: boolean;
   /** For each service that functions have called: whether they have called an async method. */
   readonly hasOperations: Map<string, boolean> = new Map();
-  /** The methods that have returned a response of `fetch`, and whose services lack the option `onTimeout`. */
-  readonly fetchMethods: Set<string> = new Set();
+  readonly expectedErrors: ExpectedErrors = new ExpectedErrors();
   /** See `Schedule`. */
-  readonly failsLikeFetch: string | undefined;
+  readonly realTimeout: Schedule["realTimeout"];
   /** The synchronous methods that have started asynchronous work, each with its service. */
   readonly startersOfWork: Map<string, string> = new Map();
   /** The number of the fakes' methods that have begun and not ended. */
@@ -199,7 +199,7 @@ export class Services {
     simulation: Simulation,
     monitor: OperationMonitor,
     learnt: Services["learnt"],
-    { isBeforeV3 = false, isBeforeV4 = false, watchesEscapes, failsLikeFetch }: Schedule,
+    { isBeforeV3 = false, isBeforeV4 = false, watchesEscapes, realTimeout }: Schedule,
   ) {
     const trace = monitor.trace!;
     this.learnt = learnt;
@@ -231,7 +231,7 @@ export class Services {
     this.wakeUps = new WakeUps(simulation, trace);
     this.isBeforeV3 = isBeforeV3;
     this.isBeforeV4 = isBeforeV4;
-    this.failsLikeFetch = failsLikeFetch;
+    this.realTimeout = realTimeout;
     this.simulation = simulation;
     this.scope = new Scope("an external service", () => streamFor(simulation.seed, "external services"));
     this.inherited = new InheritedTimers(this.scope, simulation, this);

@@ -47,13 +47,6 @@ export const isStream = (value: unknown): boolean =>
 /** The synchronous members of a web stream's reader, `releaseLock` and `closed`, create promises but send no request. */
 export const isStreamReader = (value: unknown): boolean => /^ReadableStream\w+Reader$/.test(tagOf(value));
 
-/** Whether a method's result is a `Response`, or a mock of one. */
-export const isResponseOfFetch = (method: string, value: unknown): boolean =>
-  isObject(value) &&
-  !isProxy(value) &&
-  ("ok" in value || typeof storedIn(value, "status") === "number") &&
-  (isFunction(storedIn(value, "json")) || /fetch$/i.test(method));
-
 /** Whether more data may be written to a stream of Node.js. A copy would never get it. */
 export const isOpenStream = (value: object): boolean =>
   !isProxy(value) &&

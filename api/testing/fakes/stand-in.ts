@@ -60,7 +60,6 @@ import {
   isEmitter,
   isFunction,
   isObject,
-  isResponseOfFetch,
   isStream,
   isStreamReader,
   isThenable,
@@ -472,7 +471,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
       call,
       received(value, isArgument) {
         if (isArgument) return received({ ...argumentOf(part), connection: transaction }, value, services);
-        if (part.onTimeout === undefined && isResponseOfFetch(name, value)) services.fetchMethods.add(name);
+        if (part.onTimeout === undefined) services.expectedErrors.noteResult(name, value);
         return received(resultOf(part), value, services);
       },
       originalOf: (value) => originalOf(value, part),
