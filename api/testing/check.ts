@@ -6,6 +6,7 @@ import { ErrorHandling } from "./error-handling.ts";
 import { differenceOf, failureOf, replayOf } from "./failure.ts";
 import { disableDebuggerSoon } from "./fakes/identity/breakpoints.ts";
 import { faultSpaceOf } from "./fault-space.ts";
+import { FetchRetries } from "./fetch-retries.ts";
 import { type FurtherRun, furtherRuns, interleaving, retryPairs, type TriedFault } from "./further-runs.ts";
 import { judgedByWaiting } from "./long-wait.ts";
 import { differOnlyInIds } from "./module-state/id-pools.ts";
@@ -113,13 +114,19 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
     );
 
   const hasSeveralCalls = new Set(operations.map(({ method, call }) => `${method} ${call}`)).size > 1;
-  const errorHandling = new ErrorHandling();
-  errorHandling.note(baseline);
+  const errorHandling = new ErrorHandling(space.hasOutages);
+  // Like an outage, the `TypeError` of `fetch` is opt-in.
+  const fetchRetries = space.hasOutages ? new FetchRetries() : undefined;
+  function noteErrors(result: Run): void {
+    errorHandling.note(result);
+    fetchRetries?.note(result);
+  }
+  noteErrors(baseline);
   async function attempt(schedule: Schedule, provesNothing?: (run: Run) => boolean): Promise<Run> {
     counts.runs++;
     const result = await judgedByWaiting(await withShortenedFault(await run(schedule), run), run);
     doubtOnce(result);
-    if ("value" in result.outcome) errorHandling.note(result);
+    noteErrors(result);
     if (!hasFailed(result) || provesNothing?.(result)) return result;
     const smallest = await shrunk(result, run, hasSeveralCalls);
     const context = { subject: `Run ${counts.runs} failed`, hasReplay: true };
@@ -149,6 +156,7 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
     tried.push({ fault, later: monitor.requests.slice(monitor.injected[0]?.requestsBefore ?? Infinity) });
   }
   if (tried.length < singles.length) {
+    errorHandling.warnOfClasses();
     const untried =
       tried.length < space.needed || space.required < singles.length
         ? `tried only ${tried.length} of ${singles.length} single faults`
@@ -202,9 +210,9 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
       if (!racedSeeds.has(race.schedule.seed)) await attemptFurther(race);
     }
   }
-  // Like an outage, a real client's error is opt-in. Its runs come last, so that they cannot change how other runs treat the fakes.
-  if (space.hasOutages) await errorHandling.warnAfterRepeating(run);
-  else errorHandling.warnWithoutRepeating();
+  errorHandling.warnOfClasses();
+  // These runs come last, so that they cannot change how other runs treat the fakes.
+  await fetchRetries?.warn(run);
   return coverage();
 }
 

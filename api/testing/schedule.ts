@@ -9,7 +9,6 @@ import {
   TEST_FAULTS,
 } from "../../models/system/operations/faults.ts";
 import { methodOf, type TestDeployment } from "./deployment.ts";
-import type { ErrorForm } from "./fakes/timeouts/error-forms.ts";
 import type { WaitEnds } from "./waits.ts";
 
 export interface Schedule {
@@ -46,8 +45,8 @@ export interface Schedule {
   readonly waits?: WaitEnds;
   /** Whether the run warns about calls on objects that have escaped from fakes. This changes no operation, so it has no text. */
   readonly watchesEscapes?: boolean;
-  /** A method of a fake whose timeouts get a real client's form. Such a run only decides a warning, and has no replay string. */
-  readonly realTimeout?: { readonly method: string; readonly form: ErrorForm };
+  /** The method of a fake whose timeouts get the `TypeError` of `fetch`. Such a run only decides a warning, and has no replay string. */
+  readonly failsLikeFetch?: string;
 }
 
 /** For example `seed 1, crash after order#1.6`: a crash after request 6 of the first execution of `order`. */

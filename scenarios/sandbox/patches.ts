@@ -14,7 +14,7 @@ type Simulated = (scope: Scope, given: Parameters<AnyFunction>, real: AnyFunctio
 export class Patches {
   private readonly undo: (() => void)[] = [];
 
-  set(owner: object, name: PropertyKey, value: unknown): void {
+  set(owner: object, name: string, value: unknown): void {
     this.define(owner, name, { value, writable: true });
   }
 

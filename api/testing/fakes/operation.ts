@@ -47,7 +47,6 @@ import {
   tagOf,
 } from "./shapes.ts";
 import { ignoredSignal, signalsAmong, untilAborted } from "./signals.ts";
-import { convertedTo, lostInterceptor } from "./timeouts/error-forms.ts";
 
 /** An SDK has many frames between the user's code and its transport. */
 export const FRAMES = 30;
@@ -112,6 +111,10 @@ function leaveToFake(shared: unknown): void {
 
 /** The contexts in which fakes have invoked callbacks, if they also have the values of those callbacks' callers. */
 const extendedContexts = new WeakSet<InContext>();
+
+function failLikeFetch(cause: Error): never {
+  throw new TypeError("fetch failed", { cause });
+}
 
 export class Operation implements Passer {
   readonly activation: Activation;
@@ -274,8 +277,11 @@ export class Operation implements Passer {
   private *timedOut(error: Error): FunctionSteps<unknown> {
     const { name, service } = this.callee;
     if (this.isAborted) throw error;
-    const onTimeout = this.callee.onTimeout ?? this.defaultOnTimeout(error);
-    if (onTimeout === undefined) throw error;
+    const onTimeout = this.services.failsLikeFetch === name ? failLikeFetch : this.callee.onTimeout;
+    if (onTimeout === undefined) {
+      this.services.expectedErrors.noteTimeout(error, { method: name, service, site: this.site });
+      throw error;
+    }
     const outcome = yield* awaiting(() => outcomeOf(() => onTimeout(error)));
     // An iterator has no way to return an error, and a loop would take the value for an element.
     if ("value" in outcome && name.endsWith(".next")) throw error;
@@ -289,18 +295,6 @@ export class Operation implements Passer {
     }
     this.services.noteError(outcome.error, name, false, this.activation.scope);
     throw outcome.error;
-  }
-
-  /** Returns the conversion that the run's schedule has for this method. Without one, the run watches how the caller handles `error`. */
-  private defaultOnTimeout(error: Error): Callee["onTimeout"] {
-    const { realTimeout, expectedErrors, cautions } = this.services;
-    const { name, service, owner, current } = this.callee;
-    if (realTimeout?.method === name)
-      return convertedTo(realTimeout.form, this.outcome && Reflect.get(this.outcome, "value"));
-    expectedErrors.noteTimeout(name, error);
-    const warning = lostInterceptor(service, [owner(), current()]);
-    if (warning !== undefined) cautions.add(warning);
-    return undefined;
   }
 
   /** A client's methods see the values that their call has entered at its start. A server's methods see none. */

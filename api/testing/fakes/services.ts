@@ -180,7 +180,7 @@ export class Services {
   readonly hasOperations: Map<string, boolean> = new Map();
   readonly expectedErrors: ExpectedErrors = new ExpectedErrors();
   /** See `Schedule`. */
-  readonly realTimeout: Schedule["realTimeout"];
+  readonly failsLikeFetch: string | undefined;
   /** The synchronous methods that have started asynchronous work, each with its service. */
   readonly startersOfWork: Map<string, string> = new Map();
   /** The number of the fakes' methods that have begun and not ended. */
@@ -199,7 +199,7 @@ export class Services {
     simulation: Simulation,
     monitor: OperationMonitor,
     learnt: Services["learnt"],
-    { isBeforeV3 = false, isBeforeV4 = false, watchesEscapes, realTimeout }: Schedule,
+    { isBeforeV3 = false, isBeforeV4 = false, watchesEscapes, failsLikeFetch }: Schedule,
   ) {
     const trace = monitor.trace!;
     this.learnt = learnt;
@@ -231,7 +231,7 @@ export class Services {
     this.wakeUps = new WakeUps(simulation, trace);
     this.isBeforeV3 = isBeforeV3;
     this.isBeforeV4 = isBeforeV4;
-    this.realTimeout = realTimeout;
+    this.failsLikeFetch = failsLikeFetch;
     this.simulation = simulation;
     this.scope = new Scope("an external service", () => streamFor(simulation.seed, "external services"));
     this.inherited = new InheritedTimers(this.scope, simulation, this);

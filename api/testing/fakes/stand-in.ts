@@ -74,6 +74,7 @@ import {
 import { signalsAmong } from "./signals.ts";
 import { asStored, storeMember } from "./stored-values.ts";
 import { beforeListing, beforeReading, beforeWriting, callingSynchronously } from "./synchronous-uses.ts";
+import { clientKindOf } from "./timeouts/client-kinds.ts";
 import { viewOf } from "./views.ts";
 
 /** `console.log` bypasses a proxy's traps, and would show its empty target. */
@@ -471,7 +472,8 @@ function callMethod(part: Part, passed: unknown[]): unknown {
       call,
       received(value, isArgument) {
         if (isArgument) return received({ ...argumentOf(part), connection: transaction }, value, services);
-        if (part.onTimeout === undefined) services.expectedErrors.noteResult(name, value);
+        if (part.onTimeout === undefined)
+          services.expectedErrors.noteKind(name, clientKindOf(name, [owner(), current()], value));
         return received(resultOf(part), value, services);
       },
       originalOf: (value) => originalOf(value, part),

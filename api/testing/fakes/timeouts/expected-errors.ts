@@ -1,88 +1,107 @@
 /** Collects one run's evidence that code expects a real client's error where a fake without `onTimeout` gives bokisim's own. */
 
-import { placesOfUser, type Site } from "../../../../models/system/user-code/source-line.ts";
+import { OperationError } from "../../../../models/boki/client/log-api.ts";
+import {
+  isOfLibrary,
+  isOfUser,
+  outsideFilesOf,
+  type Site,
+  sourceLineOf,
+} from "../../../../models/system/user-code/source-line.ts";
 import { type AnyFunction, Patches } from "../../../../scenarios/sandbox/patches.ts";
 import { isObject, storedIn } from "../shapes.ts";
-import { AXIOS, type ErrorClass, type ErrorForm, formsOfResult, isOfLostReply } from "./error-forms.ts";
+import { type ClientKind, suggestsLostReply } from "./client-kinds.ts";
 
-/** An `instanceof` in the user's code that has rejected a timeout of `method`. */
 export interface ClassTest {
-  readonly method: string;
-  readonly type: ErrorClass;
-  /** Identifies the test in every run, even if each call defines the class again. */
-  readonly place: string;
+  readonly type: object;
+  /** Undefined if the test is in a library. */
+  readonly line: string | undefined;
 }
 
-/** `axios.isAxiosError` and the retry plugins of axios read these fields, which bokisim's error lacks. */
-const FIELDS_OF_AXIOS: readonly PropertyKey[] = ["isAxiosError", "config", "request"];
+export interface Timeout {
+  readonly method: string;
+  readonly service: string;
+  /** The stack trace of the method's call. */
+  readonly site: Site;
+  /** The tests with `instanceof` that have rejected the error, by the name of their class. */
+  readonly classes: Map<string, ClassTest>;
+  /** The fields that code has looked for, and that the error lacks. */
+  readonly missingFields: Set<PropertyKey>;
+}
 
 const isInstance = Function.prototype[Symbol.hasInstance];
 
-/** Returns the file and the line that have called a running function, unless they belong to a library or to bokisim. */
-function callerInUsersCode(called: AnyFunction): string | undefined {
+/** Returns only the frame that has called a running function. */
+function callerOf(called: AnyFunction): Site {
   const site: Site = {};
   Error.captureStackTrace(site, called);
-  return placesOfUser({ stack: String(site.stack).split("\n")[1] })[0];
+  return { stack: String(site.stack).split("\n")[1] };
 }
 
 export class ExpectedErrors {
-  /** The forms that each method's results suggest. */
-  readonly forms: Map<string, readonly ErrorForm[]> = new Map();
-  readonly missedTests: ClassTest[] = [];
-  /** The places of the class tests that an error has passed. A fake's own error does not count, because it is no lost reply. */
-  readonly passedTests: Set<string> = new Set();
-  /** The methods on whose timeouts code has looked for a field of axios. */
-  readonly readLikeAxios: Set<string> = new Set();
-  /** The errors that fakes have thrown. */
+  /** The kind of each method's client, if the method has returned and its service lacks `onTimeout`. */
+  readonly kinds: Map<string, ClientKind> = new Map();
+  /** The key is the timeout's error. */
+  readonly timeouts: Map<unknown, Timeout> = new Map();
+  /** The classes whose `instanceof` has accepted an error. */
+  readonly matched: Set<object> = new Set();
+  /** The errors that fakes have thrown. They match no class, because they are no lost replies. */
   readonly ofFakes: WeakSet<object> = new WeakSet();
-  private readonly methods = new WeakMap<object, string>();
 
-  noteResult(method: string, value: unknown): void {
-    const forms = formsOfResult(method, value);
-    if (forms.length > 0) this.forms.set(method, forms);
+  /** One response makes a method a `fetch`, whatever its other results are. */
+  noteKind(method: string, kind: ClientKind | undefined): void {
+    if (kind !== undefined && this.kinds.get(method) !== "fetch") this.kinds.set(method, kind);
   }
 
-  noteTimeout(method: string, error: Error): void {
-    this.methods.set(error, method);
-    if (this.forms.get(method) !== AXIOS) return;
-    // Unlike a getter, a proxy leaves the result of `"config" in error` as it is.
-    const watched = new Proxy(Object.create(Object.getPrototypeOf(error)), {
-      get: (target, key, receiver) => {
-        if (FIELDS_OF_AXIOS.includes(key)) this.readLikeAxios.add(method);
-        return Reflect.get(target, key, receiver);
-      },
-    });
-    Object.setPrototypeOf(error, watched);
+  noteTimeout(error: Error, call: Pick<Timeout, "method" | "service" | "site">): void {
+    this.timeouts.set(error, { ...call, classes: new Map(), missingFields: new Set() });
   }
 
-  /** Every subclass of `Error` inherits its `Symbol.hasInstance`, so one replacement sees them all. It changes no result. */
+  /** Watches how code examines the timeouts. Every `instanceof` and every read of a field keeps its result. */
   watchDuring<Value>(run: () => Value): Value {
-    if (Object.hasOwn(Error, Symbol.hasInstance) || !Object.isExtensible(Error)) return run();
-    const noteTest = this.noteTest.bind(this);
     const patches = new Patches();
-    function hasInstance(this: ErrorClass, value: unknown): boolean {
-      const hasPassed = isInstance.call(this, value);
-      if (isObject(value)) noteTest(this, value, hasPassed, hasInstance);
-      return hasPassed;
-    }
-    patches.set(Error, Symbol.hasInstance, hasInstance);
+    const parent: object = Object.getPrototypeOf(OperationError.prototype);
     try {
+      this.watchClassTests(patches);
+      // Unlike a getter, a proxy leaves the result of `"config" in error` as it is.
+      const watched = new Proxy(Object.create(parent), {
+        get: (target, key, error) => {
+          if (!(key in target)) this.timeouts.get(error)?.missingFields.add(key);
+          return Reflect.get(target, key, error);
+        },
+      });
+      Reflect.setPrototypeOf(OperationError.prototype, watched);
       return run();
     } finally {
+      Reflect.setPrototypeOf(OperationError.prototype, parent);
       patches.restore();
     }
   }
 
-  private noteTest(type: ErrorClass, value: object, hasPassed: boolean, called: AnyFunction): void {
-    const method = this.methods.get(value);
-    if (hasPassed ? this.ofFakes.has(value) : method === undefined) return;
-    const name = String(storedIn(type, "name"));
-    if (name !== "TypeError" && !isOfLostReply(name)) return;
-    const line = callerInUsersCode(called);
-    // A library tests every error for its own classes, although it creates those itself.
-    if (line === undefined) return;
-    const place = `${name} ${line}`;
-    if (hasPassed) this.passedTests.add(place);
-    else this.missedTests.push({ method: method!, type, place });
+  /** Every subclass of `Error` inherits its `Symbol.hasInstance`, so one replacement sees them all. */
+  private watchClassTests(patches: Patches): void {
+    if (Object.hasOwn(Error, Symbol.hasInstance) || !Object.isExtensible(Error)) return;
+    const { timeouts, matched, ofFakes } = this;
+    function hasInstance(this: object, value: unknown): boolean {
+      const isMatch = isInstance.call(this, value);
+      const timeout = timeouts.get(value);
+      if (isMatch && isObject(value) && !ofFakes.has(value)) matched.add(this);
+      else if (!isMatch && timeout !== undefined) noteClassTest(timeout, this, hasInstance);
+      return isMatch;
+    }
+    patches.define(Error, Symbol.hasInstance, { value: hasInstance });
   }
+}
+
+function noteClassTest({ classes, site }: Timeout, type: object, hasInstance: AnyFunction): void {
+  const name = String(storedIn(type, "name"));
+  if (classes.has(name) || !(name === "TypeError" || name === "AxiosError" || suggestsLostReply(name)))
+    return;
+  const caller = callerOf(hasInstance);
+  const [file] = outsideFilesOf(caller);
+  // bokisim and Node.js test errors too. So does an SDK over a fake transport, although it creates the errors of its classes itself.
+  // A library such as p-retry tests for `TypeError` to recognise bugs.
+  const isForUser = (): boolean => name !== "TypeError" && isOfUser(outsideFilesOf(site)[0] ?? "node:");
+  if (file !== undefined && (!isOfLibrary(file) || isForUser()))
+    classes.set(name, { type, line: sourceLineOf(caller) });
 }

@@ -2,16 +2,16 @@
 
 import axios, { AxiosError } from "axios";
 import axiosRetry from "axios-retry";
-import { checkEveryFault, external } from "bokisim/testing";
+import { checkEveryFault, external, workflow } from "bokisim/testing";
 import fc from "fast-check";
 import pRetry from "p-retry";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, assert, beforeEach, expect, test, vi } from "vitest";
 
 beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
 afterEach(() => void vi.restoreAllMocks());
 
-const REPEATING = { faults: ["timeout", "outage"], strict: true };
-const WATCHING = { faults: ["timeout"], strict: true };
+const WITH_OUTAGES = { faults: ["timeout", "outage"], strict: true };
+const TIMEOUTS = { faults: ["timeout"], strict: true };
 const warnings = () => console.warn.mock.calls.flat();
 const tolerant = (cluster) => cluster.call("f").catch(() => cluster.settle());
 
@@ -19,6 +19,9 @@ class ConnectionError extends Error {}
 class GatewayTimeoutError extends ConnectionError {}
 class ConnectionRefusedError extends Error {}
 class NotFoundError extends Error {}
+class ConnectionNotFoundError extends Error {}
+/** got has a class of this name, and so has bokisim. */
+class RequestError extends Error {}
 
 const adapter = async (config) => ({ data: {}, status: 200, statusText: "OK", headers: {}, config });
 const rejecting = (error) => () => Promise.reject(error);
@@ -30,6 +33,8 @@ const COMMON_POLICIES = {
   always: () => true,
   "by bokisim's code": (error) => error.code === "ETIMEDOUT",
   "if it is missing": (error) => error instanceof NotFoundError,
+  "if its account is missing": (error) => error instanceof ConnectionNotFoundError,
+  "by a server's status": (error) => error.status === 429 || error.response?.status === 429,
   "if it is refused": (error) => error instanceof ConnectionRefusedError,
   "unless it is a bug": (error) => !(error instanceof TypeError),
 };
@@ -37,10 +42,19 @@ const AXIOS_POLICIES = {
   "by the marker": (error) => axios.isAxiosError(error) && error.response === undefined,
   "by class": (error) => error instanceof AxiosError,
   "by class and code": (error) => error instanceof AxiosError && error.code === "ECONNABORTED",
-  "by code": (error) => error.code === "ECONNRESET",
   "by the request": (error) => Boolean(error.request) && !error.response,
-  "by status": (error) => axios.isAxiosError(error) && error.response?.status === 429,
+  "by the configuration": (error) => error.config !== undefined,
 };
+
+const RETURNED_POLICIES = {
+  "if it is returned": (_, isReturned) => isReturned,
+  "if it is thrown": (_, isReturned) => !isReturned,
+};
+
+function unwrapping(client) {
+  client.interceptors.response.use(({ data }) => data);
+  return client;
+}
 
 /** Each has a fake, the way to call it, the real client's timeouts, and the policies that decide whether the code retries. */
 const CLIENTS = [
@@ -54,14 +68,26 @@ const CLIENTS = [
     {
       "by class": (error) => error instanceof GatewayTimeoutError,
       "by superclass": (error) => error instanceof ConnectionError,
-      "unless by class": (error) => !(error instanceof ConnectionError),
     },
+  ],
+  [
+    () => async () => "text",
+    (api) => api(),
+    [rejecting(new RequestError())],
+    { "by class": (error) => error instanceof RequestError },
+  ],
+  [() => unwrapping(axios.create({ adapter })), (api) => api({ url: "/" }), AXIOS_FAILURES, AXIOS_POLICIES],
+  [
+    () => ({ from: () => ({ insert: async () => ({ error: null }) }) }),
+    (api) => api.from().insert(),
+    [async () => ({ error: new Error("failed") })],
+    RETURNED_POLICIES,
   ],
   [
     () => ({ insert: async () => ({ data: [], error: null }) }),
     (api) => api.insert(),
     [async () => ({ data: null, error: new Error("failed") })],
-    { "if it is returned": (_, isReturned) => isReturned, "if it is thrown": (_, isReturned) => !isReturned },
+    RETURNED_POLICIES,
   ],
 ];
 
@@ -73,7 +99,7 @@ const programs = fc.constantFrom(...CLIENTS.keys()).chain((client) =>
       { weight: 1, arbitrary: fc.constantFrom(...Object.keys(COMMON_POLICIES)) },
     ),
     isFallback: fc.boolean(),
-    retriesElsewhere: fc.boolean(),
+    options: fc.constantFrom(WITH_OUTAGES, TIMEOUTS),
     hasOption: fc.constantFrom(false, false, false, true),
   }),
 );
@@ -86,55 +112,45 @@ async function program(send, retry, policy) {
   if (error && policy(error, isReturned)) await retry();
 }
 
-async function retries(failure, policy) {
+/** Describes what the program does after a failure outside any simulation. */
+async function reactionTo(failure, policy) {
   let hasRetried = false;
+  const hasReturned = await failure().then(
+    () => true,
+    () => false,
+  );
   await program(failure, () => (hasRetried = true), policy);
-  return hasRetried;
+  return `returned: ${hasReturned}, retried: ${hasRetried}`;
 }
 
-/** Returns the number of warnings, and whether only a real timeout makes the program retry. */
-async function searched({ client, policy: name, isFallback, retriesElsewhere, hasOption }, options) {
-  const [create, send, failures, policies] = CLIENTS[client];
-  const policy = { ...COMMON_POLICIES, ...policies }[name];
-  const api = external("api", create, hasOption ? { onTimeout: failures[0] } : {});
-  const other = external("other", () => ({ async ping() {} }));
-  // Only `api` has this client's errors, so the failures of `other` do not reach the policy.
-  const pay = () =>
-    program(
-      () => send(api),
-      () => (retriesElsewhere ? other.ping() : send(api)),
-      policy,
-    );
-  console.warn.mockClear();
-  await checkEveryFault({ f: () => (isFallback ? other.ping().catch(pay) : pay()) }, tolerant, options);
-  const own = rejecting(Object.assign(new Error("timeout"), { code: "ETIMEDOUT" }));
-  const real = await Promise.all(failures.map((each) => retries(each, policy)));
-  return [warnings().length, !hasOption && real.includes(true) && !(await retries(own, policy))];
-}
+const OWN_FAILURE = rejecting(Object.assign(new Error("timeout"), { code: "ETIMEDOUT" }));
 
-const RUNS = { seed: 1, numRuns: Number(process.env.CLIENT_RUNS ?? 80) };
-
-test("with outages, a search warns exactly if only the real error causes a retry", { timeout: 0 }, () =>
-  fc.assert(
-    fc.asyncProperty(programs, async (each) => {
-      const [count, hidesRetry] = await searched(each, REPEATING);
-      expect(count).toBe(Number(hidesRetry));
-    }),
-    RUNS,
-  ),
-);
-
-test("without outages, a search warns if the code looks for the real error", { timeout: 0 }, () =>
-  fc.assert(
-    fc.asyncProperty(programs, async (each) => {
-      const [count, hidesRetry] = await searched(each, WATCHING);
-      // A comparison of a string leaves no evidence.
-      if (hidesRetry && each.policy !== "by code") expect(count).toBe(1);
-      const returnsErrors = each.client === CLIENTS.length - 1;
-      if (each.hasOption || (each.policy in COMMON_POLICIES && !returnsErrors)) expect(count).toBe(0);
-    }),
-    RUNS,
-  ),
+test(
+  "a search warns exactly if the real timeout takes a path that the code has looked for",
+  { timeout: 0 },
+  () =>
+    fc.assert(
+      fc.asyncProperty(programs, async ({ client, policy: name, isFallback, hasOption, options }) => {
+        const [create, send, failures, policies] = CLIENTS[client];
+        const policy = { ...COMMON_POLICIES, ...policies }[name];
+        const api = external("api", create, hasOption ? { onTimeout: failures[0] } : {});
+        const other = external("other", () => ({ async ping() {} }));
+        const pay = () =>
+          program(
+            () => send(api),
+            () => send(api),
+            policy,
+          );
+        console.warn.mockClear();
+        await checkEveryFault({ f: () => (isFallback ? other.ping().catch(pay) : pay()) }, tolerant, options);
+        const own = await reactionTo(OWN_FAILURE, policy);
+        const real = await Promise.all(failures.map((each) => reactionTo(each, policy)));
+        // A retry that only bokisim's error causes has been checked, and hides nothing.
+        const isUnchecked = real.some((each) => each !== own && each.includes("true"));
+        expect(warnings()).toHaveLength(Number(isUnchecked && !hasOption));
+      }),
+      { seed: 1, numRuns: Number(process.env.CLIENT_RUNS ?? 100) },
+    ),
 );
 
 test("the remedy for axios finds the double charge of axios-retry", async () => {
@@ -172,12 +188,10 @@ test("code that ignores a returned error gets a warning, and its remedy finds th
       await cluster.settle();
       if (isSaved) expect(db.rows).toBe(1);
     }
-    return checkEveryFault({ f: () => db.insert().then(() => true) }, body, REPEATING);
+    return checkEveryFault({ f: () => db.insert().then(() => true) }, body, WITH_OUTAGES);
   }
   await search();
-  expect(warnings()).toEqual([
-    expect.stringMatching(/^The test fails if db.insert\(...\) loses its request/),
-  ]);
+  expect(warnings()).toEqual([expect.stringMatching(/^db.insert\(...\) returns \{ error: null \}/)]);
   await expect(search({ onTimeout: (error) => ({ data: null, error }) })).rejects.toThrow("to be 1");
 });
 
@@ -188,7 +202,7 @@ const createApi = () => ({
   },
 });
 
-test.each([REPEATING, WATCHING])(
+test.each([WITH_OUTAGES, TIMEOUTS])(
   "a fake's own error of the class does not hide the warning: %j",
   async (options) => {
     const api = external("api", createApi);
@@ -218,42 +232,77 @@ test("the class of the code's own deadline causes no warning, because a stall re
 test("a library's own tests for classes cause no warning", async () => {
   const fetch = external("fetch", () => async () => new Response());
   const f = async () => (await pRetry(() => fetch(), { retries: 1, minTimeout: 1 })).ok;
-  await checkEveryFault({ f }, tolerant, WATCHING);
+  await checkEveryFault({ f }, tolerant, TIMEOUTS);
   expect(warnings()).toEqual([]);
 });
 
-test("the warning claims no failure if the imitation of a class lacks a field", async () => {
-  const api = external("api", createApi);
-  const f = () => api.send().catch((error) => (error instanceof ConnectionError ? error.peer.host : ""));
-  await checkEveryFault({ f }, tolerant, REPEATING);
-  expect(warnings()).toEqual([expect.stringMatching(/^The search has not checked what happens if api.send/)]);
+test("a library's test counts if the user's code has called the fake, and not if the library has", async () => {
+  const api = external("api", () => ({ async send() {} }));
+  // Chai makes this test in its own code.
+  const examine = (error) => assert.notInstanceOf(error, ConnectionError);
+  await checkEveryFault({ f: () => pRetry(api.send, { retries: 0 }).catch(examine) }, tolerant, TIMEOUTS);
+  expect(warnings()).toEqual([]);
+  await checkEveryFault({ f: () => api.send().catch(examine) }, tolerant, TIMEOUTS);
+  expect(warnings()).toEqual([expect.stringMatching(/^The code checks.*api.send.*ConnectionError/)]);
 });
 
-test("without outages, watching a timeout changes neither it nor the number of runs", async () => {
+test("one warning names the line of a shared handler and its methods, and a rethrow omits it", async () => {
+  async function search(options) {
+    const [api, db] = ["api", "db"].map((name) => external(name, createApi, options));
+    let isDone = false;
+    const handle = (error) => (error instanceof ConnectionError ? "later" : Promise.reject(error));
+    const f = workflow(async (flow) => {
+      await flow.step(() => api.send().then(db.send).catch(handle));
+      isDone = true;
+    });
+    // The workflow finishes only if a timeout still causes its re-execution.
+    async function body(cluster) {
+      isDone = false;
+      await tolerant(cluster);
+      expect(isDone).toBe(true);
+    }
+    console.warn.mockClear();
+    await checkEveryFault({ f }, body, TIMEOUTS);
+    return warnings();
+  }
+  expect(await search()).toEqual([
+    expect.stringMatching(/in client-errors.slow.test.ts:\d+ .*api.send\(...\) or db.send/),
+  ]);
+  expect(await search({ onTimeout: (error) => Promise.reject(error) })).toEqual([]);
+});
+
+test("a failure comes with the warning about a client that never rejects", async () => {
+  const db = external("db", () => ({ select: async () => ({ data: 1, error: null }) }));
+  const search = checkEveryFault({ f: () => db.select() }, (cluster) => cluster.call("f"), TIMEOUTS);
+  await expect(search).rejects.toThrow("timeout");
+  expect(warnings()).toEqual([expect.stringContaining("probably returns its errors")]);
+});
+
+test.each([WITH_OUTAGES, TIMEOUTS])("watching changes no timeout and repeats no run: %j", async (options) => {
   // An async method needs no repeated run to become an operation.
   const http = external("http", () => ({ post: async () => ({ data: 1 }) }));
   const seen = new Set();
   let executions = 0;
-  const f = () =>
-    http.post("/").then(
-      () => {},
-      (error) =>
-        void seen.add([error.code, "config" in error, error.config, error instanceof AxiosError].join()),
-    );
-  const { runs } = await checkEveryFault({ f }, (cluster) => ++executions && tolerant(cluster), WATCHING);
-  expect([[...seen], executions]).toEqual([["ETIMEDOUT,false,,false"], runs]);
+  function note(error) {
+    const isOrdinary = Object.getPrototypeOf(error) === error.constructor.prototype && error instanceof Error;
+    seen.add([error.code, "config" in error, error.config, error instanceof AxiosError, isOrdinary].join());
+  }
+  const f = () => http.post().then(() => {}, note);
+  const { runs } = await checkEveryFault({ f }, (cluster) => ++executions && tolerant(cluster), options);
+  expect([[...seen], executions]).toEqual([["ETIMEDOUT,false,,false,true"], runs]);
   expect(Object.hasOwn(Error, Symbol.hasInstance)).toBe(false);
 });
 
 test.each([
-  ["a stored row", "get", { data: "x" }],
-  ["a row with a status", "post", { data: "x", status: 1, owner: "me" }],
+  ["a row", "get", { name: "x", error: null }],
   ["a server's message", "json", { data: "x", error: null }],
+  ["the result of a query that throws its errors", "throwOnError", { data: "x", error: null }],
 ])("%s does not make a fake look like a known client", async (_, method, result) => {
   const api = external("api", () => ({ [method]: async () => result }));
-  const codes = new Set();
-  const f = async () => void codes.add((await api[method]().catch((error) => error)).code);
-  await checkEveryFault({ f }, tolerant, REPEATING);
-  await checkEveryFault({ f }, tolerant, WATCHING);
-  expect([[...codes], warnings()]).toEqual([[undefined, "ETIMEDOUT"], []]);
+  await checkEveryFault(
+    { f: () => api[method]().catch((error) => [axios.isAxiosError(error)]) },
+    tolerant,
+    TIMEOUTS,
+  );
+  expect(warnings()).toEqual([]);
 });

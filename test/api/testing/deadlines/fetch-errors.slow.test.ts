@@ -136,3 +136,51 @@ test("a retry is noticed after many other requests", async () => {
   await checkEveryFault({ f }, tolerant, OPTIONS);
   expect(warnings()).toHaveLength(1);
 });
+
+const retryByClass = (send) =>
+  send().catch((error) => (error instanceof TypeError ? send() : Promise.reject(error)));
+
+test.each([
+  [
+    "a fallback",
+    (api) => () =>
+      api.fetch("/quote").then(
+        () => {},
+        () => retryByClass(() => api.fetch("/charge")).then(() => {}),
+      ),
+  ],
+  [
+    "a fallback from another method",
+    (api) => () =>
+      api.load().then(
+        () => {},
+        () => retryByClass(() => api.fetch("/charge")).then(() => {}),
+      ),
+  ],
+  [
+    "a failover to another service",
+    (api, other) => () =>
+      api.fetch().then(
+        () => {},
+        (error) => (error instanceof TypeError ? other.load().then(() => {}) : undefined),
+      ),
+  ],
+  [
+    "a workflow that is re-executed after other errors",
+    (api) => workflow((flow) => flow.step(() => retryByClass(() => api.fetch()).then(() => {}))),
+  ],
+])("a request is noticed in %s", async (_, functionOf) => {
+  const f = functionOf(external("api", createApi), external("other", createApi));
+  await checkEveryFault({ f }, (cluster) => tolerant(cluster).then(cluster.settle), OPTIONS);
+  expect(warnings()).toEqual([expect.stringMatching(/^The code makes a further request if api.fetch/)]);
+});
+
+test.each([
+  ["fetch", 1],
+  ["load", 0],
+])("without outages, a test for TypeError after %s causes %d warnings", async (method, count) => {
+  const api = external("api", createApi);
+  const f = () => retryByClass(() => api[method]()).then(() => {});
+  await checkEveryFault({ f }, tolerant, { faults: ["timeout"] });
+  expect(console.warn).toHaveBeenCalledTimes(count);
+});
