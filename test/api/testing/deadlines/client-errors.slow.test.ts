@@ -249,17 +249,20 @@ test("a library's test counts if the user's code has called the fake, and not if
 test("one warning names the line of a shared handler and its methods, and a rethrow omits it", async () => {
   async function search(options) {
     const [api, db] = ["api", "db"].map((name) => external(name, createApi, options));
-    let isDone = false;
+    let state = "new";
     const handle = (error) => (error instanceof ConnectionError ? "later" : Promise.reject(error));
     const f = workflow(async (flow) => {
-      await flow.step(() => api.send().then(db.send).catch(handle));
-      isDone = true;
+      await flow.step(() => {
+        state = "begun";
+        return api.send().then(db.send).catch(handle);
+      });
+      state = "done";
     });
     // The workflow finishes only if a timeout still causes its re-execution.
     async function body(cluster) {
-      isDone = false;
+      state = "new";
       await tolerant(cluster);
-      expect(isDone).toBe(true);
+      expect(state).not.toBe("begun");
     }
     console.warn.mockClear();
     await checkEveryFault({ f }, body, TIMEOUTS);
