@@ -3,7 +3,7 @@
  * `onTimeout`, a fake's timeout has another class, so a search would pass without ever running that retry.
  */
 
-import { type IssuedRequest, isSamePoint, isUsersEffect } from "../../models/system/operations/faults.ts";
+import { type IssuedRequest, isSamePoint } from "../../models/system/operations/faults.ts";
 import { placesOfUser } from "../../models/system/user-code/source-line.ts";
 import { fetchRemedy } from "./error-handling.ts";
 import type { Run } from "./run.ts";
@@ -17,14 +17,15 @@ interface LostReply {
   readonly later: readonly IssuedRequest[];
 }
 
-/** Returns the later requests of the same execution that reach a service or have an effect. */
+/** Returns the user's later requests in the same execution that reach a service or have an effect. */
 const requestsAfter = (lost: IssuedRequest, { monitor }: Run): IssuedRequest[] =>
   monitor.requests.filter(
     (each) =>
       each.method === lost.method &&
       each.call === lost.call &&
       each.operation > lost.operation &&
-      (each.service !== undefined || isUsersEffect(each)),
+      !each.isBookkeeping &&
+      (each.service !== undefined || each.hasEffect),
   );
 
 function hasFurtherRequest({ lost, later }: LostReply, converted: Run): boolean {

@@ -465,6 +465,8 @@ function callMethod(part: Part, passed: unknown[]): unknown {
         ? undefined
         : new CallbackStyle(current() as Method, passed, services.remedies.deliveries);
     const transaction = part.connection ?? (beginsTransaction(name.slice(service.length)) ? {} : undefined);
+    // A getter of the fake may throw once the method has ended, so the client is read now.
+    const client = [owner(), current()];
     const operation = new Operation(services, activation, {
       ...part,
       transaction,
@@ -473,7 +475,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
       received(value, isArgument) {
         if (isArgument) return received({ ...argumentOf(part), connection: transaction }, value, services);
         if (part.onTimeout === undefined)
-          services.expectedErrors.noteKind(name, clientKindOf(name, [owner(), current()], value));
+          services.expectedErrors.noteKind(name, clientKindOf(name, client, value));
         return received(resultOf(part), value, services);
       },
       originalOf: (value) => originalOf(value, part),

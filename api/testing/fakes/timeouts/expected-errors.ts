@@ -45,7 +45,7 @@ export class ExpectedErrors {
   readonly timeouts: Map<unknown, Timeout> = new Map();
   /** The classes whose `instanceof` has accepted an error. */
   readonly matched: Set<object> = new Set();
-  /** The errors that fakes have thrown. They match no class, because they are no lost replies. */
+  /** The errors that fakes have thrown. They do not count for `matched`, because their requests have usually had no effect. */
   readonly ofFakes: WeakSet<object> = new WeakSet();
 
   /** One response makes a method a `fetch`, whatever its other results are. */
@@ -99,9 +99,9 @@ function noteClassTest({ classes, site }: Timeout, type: object, hasInstance: An
     return;
   const caller = callerOf(hasInstance);
   const [file] = outsideFilesOf(caller);
-  // bokisim and Node.js test errors too. So does an SDK over a fake transport, although it creates the errors of its classes itself.
-  // A library such as p-retry tests for `TypeError` to recognise bugs.
-  const isForUser = (): boolean => name !== "TypeError" && isOfUser(outsideFilesOf(site)[0] ?? "node:");
-  if (file !== undefined && (!isOfLibrary(file) || isForUser()))
-    classes.set(name, { type, line: sourceLineOf(caller) });
+  // bokisim and Node.js test errors too, and a library such as p-retry tests for `TypeError` to recognise bugs.
+  if (file === undefined || (isOfLibrary(file) && name === "TypeError")) return;
+  // If a library has called the fake, the fake is an SDK's transport. The SDK then creates the errors of its classes itself.
+  if (isOfLibrary(file) && !isOfUser(outsideFilesOf(site)[0] ?? "node:")) return;
+  classes.set(name, { type, line: sourceLineOf(caller) });
 }

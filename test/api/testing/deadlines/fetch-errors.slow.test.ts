@@ -184,3 +184,16 @@ test.each([
   await checkEveryFault({ f }, tolerant, { faults: ["timeout"] });
   expect(console.warn).toHaveBeenCalledTimes(count);
 });
+
+test.each(["bokiflow", "beldi"])(
+  "the record of a failed step is no further request (%s)",
+  async (library) => {
+    const api = external("api", createApi);
+    const f = workflow(async (flow) => {
+      await flow.step(async () => (await api.fetch()).ok);
+      await flow.write("orders", "first", 1);
+    });
+    await checkEveryFault({ f }, tolerant, { ...OPTIONS, library });
+    expect(warnings()).toEqual([]);
+  },
+);
