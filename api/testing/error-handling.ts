@@ -73,7 +73,7 @@ export class ErrorHandling {
     for (const [name, { type, line, methods }] of this.missed)
       if (!this.matched.has(type))
         console.warn(
-          `The code${line ? ` in ${line}` : ""} checks whether a timeout of ${[...methods].join(" or ")} is an instance of ${name}. bokisim's own error is not, ${UNCHECKED} Throw one in the option onTimeout of the service whose real client has that class. For a service without it, onTimeout(error) { throw error; } omits this warning.`,
+          `The code${line ? ` in ${line}` : ""} checks whether a timeout of ${[...methods].join(" or ")} is an instance of ${name}. bokisim's own error is not, ${UNCHECKED} If the real client throws that class, give external(...) an option onTimeout that does so too. Otherwise, onTimeout(error) { throw error; } omits this warning.`,
         );
   }
 

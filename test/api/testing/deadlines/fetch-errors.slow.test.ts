@@ -197,3 +197,13 @@ test.each(["bokiflow", "beldi"])(
     expect(warnings()).toEqual([]);
   },
 );
+
+test("a request is repeated once, however many pairs of faults hit it", async () => {
+  const api = external("api", createApi);
+  let executions = 0;
+  async function f() {
+    for (const path of ["/first", "/second", "/third"]) await api.fetch(path).catch(() => {});
+  }
+  const { runs } = await checkEveryFault({ f }, (cluster) => ++executions && tolerant(cluster), OPTIONS);
+  expect(executions - runs).toBe(3);
+});
