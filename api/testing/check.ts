@@ -2,16 +2,16 @@
 
 import { deploymentOf, methodOf, type TestDeployment } from "./deployment.ts";
 import { expectingAwait, reportDoubt, reportWarning } from "./doubts.ts";
-import { ErrorHandling } from "./error-handling.ts";
 import { differenceOf, failureOf, replayOf } from "./failure.ts";
 import { disableDebuggerSoon } from "./fakes/identity/breakpoints.ts";
 import { faultSpaceOf } from "./fault-space.ts";
-import { FetchRetries } from "./fetch-retries.ts";
 import { type FurtherRun, furtherRuns, interleaving, retryPairs, type TriedFault } from "./further-runs.ts";
 import { judgedByWaiting } from "./long-wait.ts";
 import { differOnlyInIds } from "./module-state/id-pools.ts";
 import { expectOptions } from "./options.ts";
-import { followRetries, hasBackedOffTooLong, hasFailedAfterBackoff } from "./retry-chains.ts";
+import { ErrorHandling } from "./retries/error-handling.ts";
+import { FetchRetries } from "./retries/fetch-retries.ts";
+import { followRetries, hasBackedOffTooLong, hasFailedAfterBackoff } from "./retries/retry-chains.ts";
 import { type Body, type Run, runBody } from "./run.ts";
 import { runDoubts } from "./run-doubts.ts";
 import { parseSchedule, type Schedule } from "./schedule.ts";

@@ -227,7 +227,7 @@ function attempt(
       }
       const run = (): Ending => pools.watchDuring(() => execute(cluster, scope, body, workMax));
       const mayTimeOut = serviceNames.size > 0 && schedule.faults.length > 0;
-      const ending = mayTimeOut ? services.expectedErrors.watchDuring(run) : run();
+      const ending = mayTimeOut ? services.expectedErrors.watchDuring(run, [scope, services.scope]) : run();
       interruptedFake = services.runningMethods > 0;
       return ending;
     });

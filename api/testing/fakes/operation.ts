@@ -282,6 +282,7 @@ export class Operation implements Passer {
       this.services.expectedErrors.noteTimeout(error, { method: name, service, site: this.site });
       throw error;
     }
+    this.services.expectedErrors.hasConverted = true;
     const outcome = yield* awaiting(() => outcomeOf(() => onTimeout(error)));
     // An iterator has no way to return an error, and a loop would take the value for an element.
     if ("value" in outcome && name.endsWith(".next")) throw error;

@@ -21,7 +21,7 @@ function kindOfClient(client: unknown): ClientKind | undefined {
     : "axios";
 }
 
-/** The result can be a mock with only some fields. */
+/** Recognises a client by the result of its method, which can be a mock with only some of the real fields. */
 function kindOfResult(method: string, value: unknown): ClientKind | undefined {
   if (!isObject(value) || isProxy(value)) return undefined;
   const hasStatus = "ok" in value || typeof fieldOf(value, "status") === "number";

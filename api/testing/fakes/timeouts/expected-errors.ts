@@ -1,5 +1,6 @@
 /** Collects one run's evidence that code expects a real client's error where a fake without `onTimeout` gives bokisim's own. */
 
+import { runningScope, type Scope } from "../../../../models/async/scope.ts";
 import { OperationError } from "../../../../models/boki/client/log-api.ts";
 import {
   isOfLibrary,
@@ -14,7 +15,7 @@ import { type ClientKind, suggestsLostReply } from "./client-kinds.ts";
 
 export interface ClassTest {
   readonly type: object;
-  /** Undefined if the test is in a library. */
+  /** The place of the `instanceof`, such as `pay.ts:12`. It is undefined in a library. */
   readonly line: string | undefined;
 }
 
@@ -41,12 +42,15 @@ function callerOf(called: AnyFunction): Site {
 export class ExpectedErrors {
   /** The kind of each method's client, if the method has returned and its service lacks `onTimeout`. */
   readonly kinds: Map<string, ClientKind> = new Map();
-  /** The key is the timeout's error. */
+  /** The run's timeouts that have reached code unconverted, by their error. */
   readonly timeouts: Map<unknown, Timeout> = new Map();
-  /** The classes whose `instanceof` has accepted an error. */
+  /** The classes for which a function's `instanceof` has been true. */
   readonly matched: Set<object> = new Set();
   /** The errors that fakes have thrown. They do not count for `matched`, because their requests have usually had no effect. */
   readonly ofFakes: WeakSet<object> = new WeakSet();
+
+  /** Whether the option `onTimeout` has converted a timeout. */
+  hasConverted = false;
 
   /** One response makes a method a `fetch`, whatever its other results are. */
   noteKind(method: string, kind: ClientKind | undefined): void {
@@ -57,12 +61,12 @@ export class ExpectedErrors {
     this.timeouts.set(error, { ...call, classes: new Map(), missingFields: new Set() });
   }
 
-  /** Watches how code examines the timeouts. Every `instanceof` and every read of a field keeps its result. */
-  watchDuring<Value>(run: () => Value): Value {
+  /** Watches how code examines the timeouts. Every `instanceof` and every read of a field keeps its result. `others` are the scopes of the body and of the fakes. */
+  watchDuring<Value>(run: () => Value, others: readonly Scope[]): Value {
     const patches = new Patches();
     const parent: object = Object.getPrototypeOf(OperationError.prototype);
     try {
-      this.watchClassTests(patches);
+      this.watchClassTests(patches, others);
       // Unlike a getter, a proxy leaves the result of `"config" in error` as it is.
       const watched = new Proxy(Object.create(parent), {
         get: (target, key, error) => {
@@ -79,13 +83,14 @@ export class ExpectedErrors {
   }
 
   /** Every subclass of `Error` inherits its `Symbol.hasInstance`, so one replacement sees them all. */
-  private watchClassTests(patches: Patches): void {
+  private watchClassTests(patches: Patches, others: readonly Scope[]): void {
     if (Object.hasOwn(Error, Symbol.hasInstance) || !Object.isExtensible(Error)) return;
     const { timeouts, matched, ofFakes } = this;
     function hasInstance(this: object, value: unknown): boolean {
       const isMatch = isInstance.call(this, value);
       const timeout = timeouts.get(value);
-      if (isMatch && isObject(value) && !ofFakes.has(value)) matched.add(this);
+      if (isMatch && isObject(value) && !ofFakes.has(value) && !others.includes(runningScope()!))
+        matched.add(this);
       else if (!isMatch && timeout !== undefined) noteClassTest(timeout, this, hasInstance);
       return isMatch;
     }

@@ -303,9 +303,47 @@ test.each([
 ])("%s does not make a fake look like a known client", async (_, method, result) => {
   const api = external("api", () => ({ [method]: async () => result }));
   await checkEveryFault(
-    { f: () => api[method]().catch((error) => [axios.isAxiosError(error)]) },
+    { f: () => api[method]().catch((error) => [error.config, error.request]) },
     tolerant,
     TIMEOUTS,
   );
   expect(warnings()).toEqual([]);
+});
+
+test.each(["by the marker", "by class"])(
+  "a test %s reveals axios if no other fake can be it",
+  async (policy) => {
+    const billing = external("billing", createApi);
+    async function search(send) {
+      const f = () =>
+        billing
+          .send()
+          .then(send)
+          .then(
+            () => {},
+            (error) => [AXIOS_POLICIES[policy](error)],
+          );
+      console.warn.mockClear();
+      await checkEveryFault({ f }, tolerant, TIMEOUTS);
+      return warnings();
+    }
+    expect(await search(() => {})).toEqual([expect.stringMatching(/billing.send.*an error of axios/)]);
+    const converted = external("http", createApi, { onTimeout: AXIOS_FAILURES[0] });
+    expect(await search(() => converted.send())).toEqual([]);
+    const fetch = external("fetch", () => async () => Response.json({}));
+    expect(
+      await search(() => axios.get("http://payments.invalid", { adapter: "fetch", env: { fetch } })),
+    ).toEqual([]);
+  },
+);
+
+test("the body's own error of the class does not hide the warning", async () => {
+  const api = external("api", createApi);
+  const f = () => api.send().catch((error) => [error instanceof ConnectionError]);
+  async function body(cluster) {
+    await api.send(true).catch((error) => expect(error).toBeInstanceOf(ConnectionError));
+    await tolerant(cluster);
+  }
+  await checkEveryFault({ f }, body, TIMEOUTS);
+  expect(warnings()).toEqual([expect.stringContaining("an instance of ConnectionError")]);
 });

@@ -3,12 +3,12 @@
  * `onTimeout`, a fake's timeout has another class, so a search would pass without ever running that retry.
  */
 
-import { type IssuedRequest, isSamePoint } from "../../models/system/operations/faults.ts";
-import { placesOfUser } from "../../models/system/user-code/source-line.ts";
+import { type IssuedRequest, isSamePoint } from "../../../models/system/operations/faults.ts";
+import { placesOfUser } from "../../../models/system/user-code/source-line.ts";
+import type { Run } from "../run.ts";
+import type { Schedule } from "../schedule.ts";
+import { hasFailed } from "../shrink.ts";
 import { fetchRemedy } from "./error-handling.ts";
-import type { Run } from "./run.ts";
-import type { Schedule } from "./schedule.ts";
-import { hasFailed } from "./shrink.ts";
 
 /** A run whose last fault has lost the reply to a fake `fetch`. */
 interface LostReply {

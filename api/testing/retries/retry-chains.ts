@@ -7,13 +7,13 @@ import {
   type IssuedRequest,
   isSamePoint,
   type OperationFault,
-} from "../../models/system/operations/faults.ts";
-import { isBug } from "../../models/system/user-code/error-details.ts";
-import { type Nanos, SECOND } from "../../sim/units.ts";
-import { isCatchable } from "./fault-space.ts";
-import type { TriedFault } from "./further-runs.ts";
-import type { Run } from "./run.ts";
-import { hasFailed } from "./shrink.ts";
+} from "../../../models/system/operations/faults.ts";
+import { isBug } from "../../../models/system/user-code/error-details.ts";
+import { type Nanos, SECOND } from "../../../sim/units.ts";
+import { isCatchable } from "../fault-space.ts";
+import type { TriedFault } from "../further-runs.ts";
+import type { Run } from "../run.ts";
+import { hasFailed } from "../shrink.ts";
 
 /** The longest chain of timeouts. It exceeds the number of attempts that common SDKs make by default. */
 const TIMEOUTS_MAX = 8;

@@ -3,9 +3,9 @@
  * search passes without running that code. This module only warns, because the real form would be a new fault for a released test.
  */
 
-import type { ClientKind } from "./fakes/timeouts/client-kinds.ts";
-import type { ClassTest, Timeout } from "./fakes/timeouts/expected-errors.ts";
-import type { Run } from "./run.ts";
+import type { ClientKind } from "../fakes/timeouts/client-kinds.ts";
+import type { ClassTest, Timeout } from "../fakes/timeouts/expected-errors.ts";
+import type { Run } from "../run.ts";
 
 export const fetchRemedy = (service: string): string =>
   `Give external("${service}", ...) the option onTimeout(cause) { throw new TypeError("fetch failed", { cause }); }. If the real client has other errors, throw one of those there.`;
@@ -24,11 +24,14 @@ function warningOfKind(kind: ClientKind | undefined, { method, service }: Timeou
   return `${method}(...) returns { error: null }, so the real client probably returns its errors, as Supabase does. bokisim's timeouts reject instead, so the search does not check how the code handles such a result. Give external("${service}", ...) the option onTimeout: (error) => ({ data: null, error }). If the real client rejects, throw the error there.`;
 }
 
-function warningOfAxios({ method, service, classes, missingFields }: Timeout): string | undefined {
+const asksForAxiosError = ({ classes, missingFields }: Timeout): boolean =>
+  classes.has("AxiosError") || missingFields.has("isAxiosError");
+
+function warningOfAxios(timeout: Timeout): string | undefined {
+  const { method, service, missingFields } = timeout;
   const finding = `The code checks whether a timeout of ${method}(...) is an error of axios. bokisim's own error is not, ${UNCHECKED}`;
   if (missingFields.has("config")) return `${finding} ${AXIOS_OVER_FETCH}`;
-  if (!(classes.has("AxiosError") || missingFields.has("isAxiosError") || missingFields.has("request")))
-    return undefined;
+  if (!asksForAxiosError(timeout) && !missingFields.has("request")) return undefined;
   return `${finding} Give external("${service}", ...) the option onTimeout() { throw new AxiosError("timeout", "ECONNABORTED", undefined, {}); }, with an error code that your code handles.`;
 }
 
@@ -42,6 +45,9 @@ export class ErrorHandling {
   private readonly matched = new Set<object>();
   /** For each class that has rejected a timeout: the first such test, and the methods that had timed out. */
   private readonly missed = new Map<string, ClassTest & { readonly methods: Set<string> }>();
+  /** The first timeout that code has tested for an error of axios, whatever its client is. */
+  private testedForAxios: Timeout | undefined;
+  private hasConverted = false;
   private readonly warned = new Set<string>();
   private readonly repeatsFetch: boolean;
 
@@ -51,10 +57,12 @@ export class ErrorHandling {
   }
 
   /** Takes each run of the search. A warning about a known client appears immediately, because it can explain that run's failure. */
-  note({ expectedErrors: { kinds, timeouts, matched } }: Run): void {
+  note({ expectedErrors: { kinds, timeouts, matched, hasConverted } }: Run): void {
+    this.hasConverted ||= hasConverted;
     for (const [method, kind] of kinds) this.kinds.set(method, kind);
     for (const type of matched) this.matched.add(type);
     for (const timeout of timeouts.values()) {
+      if (asksForAxiosError(timeout)) this.testedForAxios ??= timeout;
       const warning = this.warningOf(timeout);
       if (warning !== undefined && !this.warned.has(timeout.service)) {
         this.warned.add(timeout.service);
@@ -70,6 +78,9 @@ export class ErrorHandling {
 
   /** Warns about the classes that have rejected a timeout, and that no error has matched in any run. */
   warnOfClasses(): void {
+    // One handler can cover axios and a database. A fake with other results therefore counts as axios only if no other fake can be it.
+    const hasCandidate = this.hasConverted || this.kinds.values().some((kind) => kind !== "returns errors");
+    if (this.testedForAxios !== undefined && !hasCandidate) console.warn(warningOfAxios(this.testedForAxios));
     for (const [name, { type, line, methods }] of this.missed)
       if (!this.matched.has(type))
         console.warn(
