@@ -156,7 +156,7 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
     tried.push({ fault, later: monitor.requests.slice(monitor.injected[0]?.requestsBefore ?? Infinity) });
   }
   if (tried.length < singles.length) {
-    errorHandling.warnOfClasses();
+    errorHandling.warnAtEnd();
     const untried =
       tried.length < space.needed || space.required < singles.length
         ? `tried only ${tried.length} of ${singles.length} single faults`
@@ -210,9 +210,8 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
       if (!racedSeeds.has(race.schedule.seed)) await attemptFurther(race);
     }
   }
-  errorHandling.warnOfClasses();
   // These runs come last, so that they cannot change how other runs treat the fakes.
-  await fetchRetries?.warn(run);
+  errorHandling.warnAtEnd(await fetchRetries?.warn(run));
   return coverage();
 }
 

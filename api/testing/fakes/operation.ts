@@ -124,6 +124,8 @@ export class Operation implements Passer {
   private readonly services: Services;
   private readonly caller: TracedCall = tracedCall()!;
   readonly site: Site;
+  /** The same with the functions that await the caller, whose handlers can get a timeout. */
+  private readonly callers: Site;
   private readonly startNanos: Nanos;
   /** The jobs whose outcomes the caller has not sent. */
   private jobs: Job[] = [];
@@ -166,6 +168,7 @@ export class Operation implements Passer {
     this.allPending = services.order.pendingOf(activation, callee.service);
     this.startNanos = activation.scope.nowNanos;
     this.site = callee.origin?.site ?? captureSite(FRAMES);
+    this.callers = callee.origin?.site ?? services.expectedErrors.captureCallers() ?? this.site;
   }
 
   get isOpen(): boolean {
@@ -278,11 +281,14 @@ export class Operation implements Passer {
     const { name, service } = this.callee;
     if (this.isAborted) throw error;
     const onTimeout = this.services.failsLikeFetch === name ? failLikeFetch : this.callee.onTimeout;
+    const { expectedErrors } = this.services;
+    const hasDeadline = this.signals.length > 0 || this.activation.scope.timers.nextNanos !== undefined;
+    const call = { method: name, service, site: this.callers, hasDeadline };
     if (onTimeout === undefined) {
-      this.services.expectedErrors.noteTimeout(error, { method: name, service, site: this.site });
+      expectedErrors.noteTimeout(error, call);
       throw error;
     }
-    this.services.expectedErrors.hasConverted = true;
+    expectedErrors.hasConverted = true;
     const outcome = yield* awaiting(() => outcomeOf(() => onTimeout(error)));
     // An iterator has no way to return an error, and a loop would take the value for an element.
     if ("value" in outcome && name.endsWith(".next")) throw error;
@@ -294,6 +300,8 @@ export class Operation implements Passer {
         );
       return outcome.value;
     }
+    const form = outcome.error === error ? "confirmed" : "converted";
+    expectedErrors.lostCalls.push({ ...call, error: outcome.error, form });
     this.services.noteError(outcome.error, name, false, this.activation.scope);
     throw outcome.error;
   }

@@ -178,7 +178,7 @@ export class Services {
   private readonly isBeforeV4: boolean;
   /** For each service that functions have called: whether they have called an async method. */
   readonly hasOperations: Map<string, boolean> = new Map();
-  readonly expectedErrors: ExpectedErrors = new ExpectedErrors();
+  readonly expectedErrors: ExpectedErrors;
   /** See `Schedule`. */
   readonly failsLikeFetch: string | undefined;
   /** The synchronous methods that have started asynchronous work, each with its service. */
@@ -199,7 +199,7 @@ export class Services {
     simulation: Simulation,
     monitor: OperationMonitor,
     learnt: Services["learnt"],
-    { isBeforeV3 = false, isBeforeV4 = false, watchesEscapes, failsLikeFetch }: Schedule,
+    { isBeforeV3 = false, isBeforeV4 = false, watchesEscapes, failsLikeFetch, faults }: Schedule,
   ) {
     const trace = monitor.trace!;
     this.learnt = learnt;
@@ -232,6 +232,7 @@ export class Services {
     this.isBeforeV3 = isBeforeV3;
     this.isBeforeV4 = isBeforeV4;
     this.failsLikeFetch = failsLikeFetch;
+    this.expectedErrors = new ExpectedErrors(faults.some(({ kind }) => kind === "timeout"));
     this.simulation = simulation;
     this.scope = new Scope("an external service", () => streamFor(simulation.seed, "external services"));
     this.inherited = new InheritedTimers(this.scope, simulation, this);

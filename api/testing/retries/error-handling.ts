@@ -3,9 +3,11 @@
  * search passes without running that code. This module only warns, because the real form would be a new fault for a released test.
  */
 
+import { storedIn } from "../fakes/shapes.ts";
 import type { ClientKind } from "../fakes/timeouts/client-kinds.ts";
 import type { ClassTest, Timeout } from "../fakes/timeouts/expected-errors.ts";
 import type { Run } from "../run.ts";
+import { UnreachedHandlers } from "./unreached-handlers.ts";
 
 export const fetchRemedy = (service: string): string =>
   `Give external("${service}", ...) the option onTimeout(cause) { throw new TypeError("fetch failed", { cause }); }. If the real client has other errors, throw one of those there.`;
@@ -43,11 +45,13 @@ const warningOfFetch = ({ method, service, classes }: Timeout): string | undefin
 export class ErrorHandling {
   private readonly kinds = new Map<string, ClientKind>();
   private readonly matched = new Set<object>();
-  /** For each class that has rejected a timeout: the first such test, and the methods that had timed out. */
-  private readonly missed = new Map<string, ClassTest & { readonly methods: Set<string> }>();
+  /** For each class that has rejected a timeout: the first such test, and the service of each method that had timed out. */
+  private readonly missed = new Map<string, ClassTest & { readonly methods: Map<string, string> }>();
   /** The first timeout that code has tested for an error of axios, whatever its client is. */
   private testedForAxios: Timeout | undefined;
   private hasConverted = false;
+  private readonly handlers = new UnreachedHandlers();
+  /** The services that have got a warning. */
   private readonly warned = new Set<string>();
   private readonly repeatsFetch: boolean;
 
@@ -57,7 +61,9 @@ export class ErrorHandling {
   }
 
   /** Takes each run of the search. A warning about a known client appears immediately, because it can explain that run's failure. */
-  note({ expectedErrors: { kinds, timeouts, matched, hasConverted } }: Run): void {
+  note(run: Run): void {
+    const { kinds, timeouts, matched, hasConverted } = run.expectedErrors;
+    this.handlers.note(run);
     this.hasConverted ||= hasConverted;
     for (const [method, kind] of kinds) this.kinds.set(method, kind);
     for (const type of matched) this.matched.add(type);
@@ -71,21 +77,28 @@ export class ErrorHandling {
       for (const [name, test] of timeout.classes)
         if (name !== "TypeError" && name !== "AxiosError")
           this.missed
-            .getOrInsert(name, { ...test, methods: new Set() })
-            .methods.add(`${timeout.method}(...)`);
+            .getOrInsert(name, { ...test, methods: new Map() })
+            .methods.set(`${timeout.method}(...)`, timeout.service);
     }
   }
 
-  /** Warns about the classes that have rejected a timeout, and that no error has matched in any run. */
-  warnOfClasses(): void {
+  /** Gives the warnings that need all runs of the search. `fetches` are the services about which `FetchRetries` has warned. */
+  warnAtEnd(fetches: Iterable<string> = []): void {
+    const warned = new Set([...this.warned, ...fetches]);
     // One handler can cover axios and a database. A fake with other results therefore counts as axios only if no other fake can be it.
     const hasCandidate = this.hasConverted || this.kinds.values().some((kind) => kind !== "returns errors");
-    if (this.testedForAxios !== undefined && !hasCandidate) console.warn(warningOfAxios(this.testedForAxios));
-    for (const [name, { type, line, methods }] of this.missed)
-      if (!this.matched.has(type))
-        console.warn(
-          `The code${line ? ` in ${line}` : ""} checks whether a timeout of ${[...methods].join(" or ")} is an instance of ${name}. bokisim's own error is not, ${UNCHECKED} If the real client throws that class, give external(...) an option onTimeout that does so too. Otherwise, onTimeout(error) { throw error; } omits this warning.`,
-        );
+    if (this.testedForAxios !== undefined && !hasCandidate) {
+      warned.add(this.testedForAxios.service);
+      console.warn(warningOfAxios(this.testedForAxios));
+    }
+    for (const [name, { type, line, methods }] of this.missed) {
+      if (this.matched.has(type)) continue;
+      for (const service of methods.values()) warned.add(service);
+      console.warn(
+        `The code${line ? ` in ${line}` : ""} checks whether a timeout of ${[...methods.keys()].join(" or ")} is an instance of ${name}. bokisim's own error is not, ${UNCHECKED} If the real client throws that class, give external(...) an option onTimeout that does so too. Otherwise, onTimeout(error) { throw error; } omits this warning.`,
+      );
+    }
+    this.handlers.warn(warned, new Set([...this.matched].map((type) => String(storedIn(type, "name")))));
   }
 
   private warningOf(timeout: Timeout): string | undefined {

@@ -61,19 +61,20 @@ export class FetchRetries {
     this.lostReplies.push({ schedule, lost, later: requestsAfter(lost, run) });
   }
 
-  /** Repeats the lost replies with the real error. Warns if the test then fails, or if the code then makes a further request. */
-  async warn(run: (schedule: Schedule) => Promise<Run>): Promise<void> {
-    const warned = new Set<string | undefined>();
+  /** Repeats the lost replies with the real error. Warns if the test then fails, or if the code then makes a further request. Returns the services with a warning. */
+  async warn(run: (schedule: Schedule) => Promise<Run>): Promise<Set<string>> {
+    const warned = new Set<string>();
     for (const each of this.lostReplies) {
       const { within: method, service } = each.lost;
-      if (warned.has(service)) continue;
+      if (warned.has(service!)) continue;
       const converted = await run({ ...each.schedule, failsLikeFetch: method! });
       if (!hasFailed(converted) && !hasFurtherRequest(each, converted)) continue;
-      warned.add(service);
+      warned.add(service!);
       const finding = hasFailed(converted)
         ? `The test fails if ${method}(...) loses its reply and throws a TypeError, as the real fetch does. It has passed only with bokisim's own timeout error.`
         : `The code makes a further request if ${method}(...) throws a TypeError, as the real fetch does. It does not after bokisim's own timeout error, so the search has not checked that path.`;
       console.warn(`${finding} ${fetchRemedy(service!)}`);
     }
+    return warned;
   }
 }

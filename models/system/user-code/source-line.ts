@@ -17,11 +17,25 @@ export function captureSite(frames = FRAMES): Site {
   return site;
 }
 
-const FRAME = /^ +at (?:async )?(?:.*? \()?(?:file:\/\/)?(.+?)(?:\?[^:\s]*)?:(\d+):\d+\)?$/;
+const FRAME = /^ +at (?:async )?(?:.*? \()?(file:\/\/)?(.+?)(?:\?[^:\s]*)?:(\d+):(\d+)\)?$/;
 
-function frameOf(line: string): { readonly file: string; readonly line: string } | undefined {
-  const [, file, number] = FRAME.exec(line) ?? [];
-  return file === undefined ? undefined : { file: file.replaceAll("\\", "/"), line: number! };
+export interface Position {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+  /** Whether `file` is the path of a URL, in which a space is `%20`. */
+  readonly isUrl: boolean;
+}
+
+function frameOf(frame: string): Position | undefined {
+  const [, scheme, file, line, column] = FRAME.exec(frame) ?? [];
+  if (file === undefined) return undefined;
+  return {
+    file: file.replaceAll("\\", "/"),
+    line: Number(line),
+    column: Number(column),
+    isUrl: scheme !== undefined,
+  };
 }
 
 let ownFolders: readonly string[] | undefined;
@@ -57,12 +71,16 @@ export function framesOfUser({ stack }: Site): string[] {
   return first < 0 ? [] : lines.slice(first);
 }
 
-/** Returns the file and the line of each frame in the user's code, innermost first. */
-export const placesOfUser = ({ stack }: Site): string[] =>
+/** Returns the position of each frame in the user's code, innermost first. */
+export const positionsOfUser = ({ stack }: Site): Position[] =>
   String(stack)
     .split("\n")
     .map(frameOf)
-    .flatMap((frame) => (frame !== undefined && isOfUser(frame.file) ? `${frame.file}:${frame.line}` : []));
+    .flatMap((frame) => (frame !== undefined && isOfUser(frame.file) ? frame : []));
+
+/** Returns the file and the line of each frame in the user's code, innermost first. */
+export const placesOfUser = (site: Site): string[] =>
+  positionsOfUser(site).map(({ file, line }) => `${file}:${line}`);
 
 /** Returns a place such as `order.ts:12`. Directories are omitted, because they differ between machines. */
 export function sourceLineOf(site: Site): string | undefined {

@@ -3,6 +3,7 @@
 import { runningScope, type Scope } from "../../../../models/async/scope.ts";
 import { OperationError } from "../../../../models/boki/client/log-api.ts";
 import {
+  captureSite,
   isOfLibrary,
   isOfUser,
   outsideFilesOf,
@@ -30,6 +31,23 @@ export interface Timeout {
   readonly missingFields: Set<PropertyKey>;
 }
 
+/** A call that has rejected because of a timeout. */
+export interface LostCall extends Pick<Timeout, "method" | "service" | "site"> {
+  readonly error: unknown;
+  /**
+   * The error is `own` without the option `onTimeout`. It is `confirmed` if that option has rethrown bokisim's error, and `converted` if
+   * the option has thrown another.
+   */
+  readonly form: "own" | "converted" | "confirmed";
+  /** Whether the caller had a timer or had given a signal, with which it may stop waiting. */
+  readonly hasDeadline: boolean;
+}
+
+/** V8 appends the callers that await a function only below the 50 or so frames of the simulator. */
+const FRAMES_WITH_CALLERS = 120;
+
+export const isCalledByLibrary = (site: Site): boolean => !isOfUser(outsideFilesOf(site)[0] ?? "node:");
+
 const isInstance = Function.prototype[Symbol.hasInstance];
 
 /** Returns only the frame that has called a running function. */
@@ -52,12 +70,26 @@ export class ExpectedErrors {
   /** Whether the option `onTimeout` has converted a timeout. */
   hasConverted = false;
 
+  readonly lostCalls: LostCall[] = [];
+  private readonly hasTimeouts: boolean;
+
+  /** `hasTimeouts` is whether the run's schedule has a fault of the kind `timeout`. */
+  constructor(hasTimeouts: boolean) {
+    this.hasTimeouts = hasTimeouts;
+  }
+
+  /** Returns the stack trace of a starting call with all its callers, if a timeout can hit that call. */
+  captureCallers(): Site | undefined {
+    return this.hasTimeouts ? captureSite(FRAMES_WITH_CALLERS) : undefined;
+  }
+
   /** One response makes a method a `fetch`, whatever its other results are. */
   noteKind(method: string, kind: ClientKind | undefined): void {
     if (kind !== undefined && this.kinds.get(method) !== "fetch") this.kinds.set(method, kind);
   }
 
-  noteTimeout(error: Error, call: Pick<Timeout, "method" | "service" | "site">): void {
+  noteTimeout(error: Error, call: Omit<LostCall, "error" | "form">): void {
+    this.lostCalls.push({ ...call, error, form: "own" });
     this.timeouts.set(error, { ...call, classes: new Map(), missingFields: new Set() });
   }
 
@@ -107,6 +139,6 @@ function noteClassTest({ classes, site }: Timeout, type: object, hasInstance: An
   // bokisim and Node.js test errors too, and a library such as p-retry tests for `TypeError` to recognise bugs.
   if (file === undefined || (isOfLibrary(file) && name === "TypeError")) return;
   // If a library has called the fake, the fake is an SDK's transport. The SDK then creates the errors of its classes itself.
-  if (isOfLibrary(file) && !isOfUser(outsideFilesOf(site)[0] ?? "node:")) return;
+  if (isOfLibrary(file) && isCalledByLibrary(site)) return;
   classes.set(name, { type, line: sourceLineOf(caller) });
 }

@@ -1,0 +1,117 @@
+/** Lists the texts and classes with which a handler compares its error, including those in its helpers and constants. */
+
+import type { Node } from "@babel/types";
+import { isCatcher } from "./handlers.ts";
+import {
+  childOf,
+  childrenOf,
+  contentsOf,
+  DEPTH_MAX,
+  isCall,
+  isFunction,
+  isMember,
+  nameOf,
+  type SourceFiles,
+  type Syntax,
+  textOf,
+  withoutTypes,
+} from "./source-files.ts";
+
+export interface Comparison {
+  /** A string, a class's name, or a regular expression with its slashes and flags. */
+  readonly word: string;
+  readonly kind: "equality" | "part" | "pattern" | "class";
+  /** The fields that are compared, such as `code` or `cause.code`. The list is empty if the source does not show them. */
+  readonly fields: readonly string[];
+  readonly at: Syntax;
+}
+
+type Constant = Pick<Comparison, "word"> & { readonly isPattern?: true };
+
+const FIELD = /(cause\b[^.|]*\.)?\b(code|errno|name|type|message)\b/g;
+
+/** Returns a handler's nodes and those of the synchronous functions that it uses. Other functions and clauses handle other errors. */
+export function codeOf(handler: Syntax, files: SourceFiles): Syntax[] {
+  const roots = new Map([[handler.node, handler]]);
+  const found: Syntax[] = [];
+  // The iterator of a Map also visits the entries that the loop adds.
+  for (const root of roots.values())
+    for (const syntax of contentsOf(root, isCatcher)) {
+      found.push(syntax);
+      const outer = syntax.parent?.node;
+      const isUsed =
+        outer && ((isCall(outer) && outer.callee === syntax.node) || outer.type === "ObjectProperty");
+      const value = isUsed ? files.valueOf(syntax) : undefined;
+      if (value === undefined || value.node === syntax.node) continue;
+      if (isFunction(value.node) && !value.node.async) roots.set(value.node, value);
+    }
+  return found;
+}
+
+/** Returns the strings and patterns of a literal, a collection or a name for one. */
+function constantsOf(given: Syntax, files: SourceFiles, depth = 0): Constant[] {
+  const syntax = files.valueOf(given);
+  if (depth > DEPTH_MAX) return [];
+  // A library's constant, such as `AxiosError.ECONNABORTED`, has its value as its name.
+  if (syntax === undefined)
+    return /^[A-Z_]+$/.test(nameOf(given.node) ?? "") ? [{ word: nameOf(given.node)! }] : [];
+  const { node } = syntax;
+  if (node.type === "StringLiteral") return [{ word: node.value }];
+  if (node.type === "RegExpLiteral") return [{ word: textOf(syntax), isPattern: true }];
+  if (node.type === "ObjectExpression")
+    return node.properties.flatMap((each) => ("key" in each ? { word: nameOf(each.key) ?? "" } : []));
+  const isCollection =
+    /^(ArrayExpression|SpreadElement|NewExpression)$/.test(node.type) ||
+    (node.type === "CallExpression" && nameOf(node.callee) === "freeze");
+  return isCollection ? childrenOf(syntax).flatMap((each) => constantsOf(each, files, depth + 1)) : [];
+}
+
+/** Returns the error's fields that an expression reads, or undefined if it reads another field, such as an order's `status`. */
+function fieldsOf(subject: Syntax, files: SourceFiles): string[] | undefined {
+  const node = withoutTypes(subject.node);
+  const value = node.type === "Identifier" ? files.initialValueOf(subject) : subject;
+  const fields = [...textOf(value ?? subject).matchAll(FIELD)].map(([, cause, name]) =>
+    cause ? `cause.${name}` : name!,
+  );
+  if (fields.length === 0 && isMember(node)) return undefined;
+  return value === undefined ? [] : fields;
+}
+
+/** Returns the pairs of a subject and a constant that a node may compare. Either operand can be the constant. */
+function operandsOf(node: Node): (readonly [Node | undefined, Node, "equality" | "part"])[] {
+  if (node.type === "BinaryExpression" && /^([=!]==?|in)$/.test(node.operator))
+    return [
+      [node.left, node.right, "equality"],
+      [node.right, node.left, "equality"],
+    ];
+  if (node.type === "SwitchStatement")
+    return node.cases.flatMap(({ test }) => (test ? [[node.discriminant, test, "equality"] as const] : []));
+  if (isMember(node) && node.computed) return [[node.property, node.object, "equality"]];
+  if (node.type === "ObjectProperty" && /retr[yi]/i.test(nameOf(node.key) ?? ""))
+    return [[undefined, node.value, "equality"]];
+  if (!(isCall(node) && isMember(node.callee)) || node.arguments[0] === undefined) return [];
+  const [method, object, argument] = [nameOf(node.callee) ?? "", node.callee.object, node.arguments[0]];
+  if (method === "some") return [[undefined, object, "part"]];
+  if (!/^(includes|has|indexOf|test|match|startsWith|endsWith|hasErrorLabel)$/.test(method)) return [];
+  return [
+    [object, argument, "part"],
+    [argument, object, "equality"],
+  ];
+}
+
+export const comparisonsIn = (code: readonly Syntax[], files: SourceFiles): Comparison[] =>
+  code.flatMap((at): Comparison[] => {
+    const { node } = at;
+    if (node.type === "BinaryExpression" && node.operator === "instanceof")
+      return [{ word: nameOf(node.right) ?? "", kind: "class", fields: [], at }];
+    return operandsOf(node).flatMap(([subject, constant, kind]) => {
+      const fields = subject === undefined ? [] : fieldsOf(childOf(at, subject), files);
+      if (fields === undefined) return [];
+      return constantsOf(childOf(at, constant), files).map(({ word, isPattern }) => ({
+        word,
+        kind: isPattern ? "pattern" : kind,
+        fields,
+        at,
+      }));
+    });
+  });

@@ -1,0 +1,310 @@
+/** The warning about code that compares an error with a real client's texts. The oracle is that code's reaction outside any simulation. */
+
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import axios from "axios";
+import { checkEveryFault, external, workflow } from "bokisim/testing";
+import fc from "fast-check";
+import pRetry from "p-retry";
+import { afterAll, afterEach, beforeEach, expect, test, vi } from "vitest";
+
+const root = mkdtempSync(join(tmpdir(), "compared errors é-"));
+afterAll(() => rmSync(root, { recursive: true }));
+beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
+afterEach(() => void vi.restoreAllMocks());
+
+const TIMEOUTS = { faults: ["timeout"], strict: true };
+const tolerant = (cluster) =>
+  cluster.call("f").then(
+    () => {},
+    () => cluster.settle(),
+  );
+const createApi = () => ({ async send() {} });
+const errorWith = (fields) => Object.assign(new Error("failed"), fields);
+const throwing = (fields) => () => Promise.reject(errorWith(fields));
+
+async function warningsOf(f, options = TIMEOUTS) {
+  console.warn.mockClear();
+  await checkEveryFault({ f }, tolerant, options);
+  return console.warn.mock.calls.flat();
+}
+
+const OWN = { name: "RequestError", code: "ETIMEDOUT", message: "api.send failed: timeout" };
+const LOST_REPLIES = [
+  { code: "ECONNRESET", message: "socket hang up" },
+  { code: "ECONNABORTED" },
+  { code: "P1017" },
+  { name: "TimeoutError" },
+  { type: "StripeConnectionError" },
+  { message: "fetch failed", cause: { code: "UND_ERR_SOCKET" } },
+  { message: "fetch failed", cause: { code: "ETIMEDOUT" } },
+];
+const WORDS = {
+  code: ["ECONNRESET", "ECONNABORTED", "P1017", "ETIMEDOUT", "ECONNREFUSED", "23505"],
+  "cause?.code": ["UND_ERR_SOCKET", "ETIMEDOUT", "ENOTFOUND"],
+  name: ["TimeoutError", "ValidationError", "LockTimeoutError"],
+  type: ["StripeConnectionError", "StripeCardError"],
+  message: ["socket hang up", "fetch failed", "duplicate key", "lock timeout"],
+  status: ["ECONNRESET"],
+};
+
+/** Each returns a condition, and the declarations at the top of its module. */
+const FORMS = {
+  equality: (subject, words) => [words.map((each) => `${subject} === "${each}"`).join(" || ")],
+  reversed: (subject, words) => [`!(${words.map((each) => `'${each}' != ${subject}`).join(" && ")})`],
+  array: (subject, words) => [`${JSON.stringify(words)}.includes(${subject})`],
+  set: (subject, words, name) => [
+    `${name}.has(${subject})`,
+    `const ${name} = new Set(${JSON.stringify(words)});`,
+  ],
+  table: (subject, words, name) => [
+    `${name}[${subject}]`,
+    `const ${name} = Object.freeze({ ${words.map((each) => `"${each}": true`)} });`,
+  ],
+  constant: (subject, words, name) => [
+    words.map((_, index) => `${subject} === ${name}.word${index}`).join(" || "),
+    `const ${name} = { ${words.map((each, index) => `word${index}: "${each}"`)} };`,
+  ],
+  pattern: (subject, words) => [`/^(${words.join("|")})$/i.test(${subject})`],
+  part: (subject, words) => [words.map((each) => `${subject}?.includes("${each}")`).join(" || ")],
+  switch: (subject, words) => [
+    `(() => { switch (${subject}) { ${words.map((each) => `case "${each}":`).join(" ")} return true; } })()`,
+  ],
+  variable: (subject, words) => [
+    `(() => { const found = ${subject}; return ${words.map((each) => `found === "${each}"`).join(" || ")}; })()`,
+  ],
+};
+
+/** Each returns the expression that tests `error`, the top of the main module, and another module. */
+const PLACES = {
+  inline: (test, top) => [test, top],
+  function: (test, top) => ["isLost(error)", `${top}\nfunction isLost(error) { return ${test}; }`],
+  static: (test, top) => [
+    "Errors.isLost(error)",
+    `${top}\nclass Errors { static isLost = (error) => ${test}; }`,
+  ],
+  named: (test, top) => [
+    "check(error)",
+    'import { isLost as check } from "./other";',
+    `${top}\nexport const isLost = (error) => ${test};`,
+  ],
+  default: (test, top) => [
+    "isLost(error)",
+    'import isLost from "./other";',
+    `${top}\nexport default function (error) { return ${test}; }`,
+  ],
+  namespace: (test, top) => [
+    "errors.isLost(error)",
+    'import * as errors from "./barrel";',
+    `${top}\nconst check = (error) => ${test};\nexport { check as isLost };`,
+  ],
+};
+
+/** Each returns the body of `pay(send, react)`. The code calls `react` if it accepts the error. */
+const SINGLE_ATTEMPTS = {
+  try: (test) => `try { await send(); } catch (error) { if (${test}) react(); }`,
+  catch: (test) => `await send().then(() => {}).catch((error) => (${test}) && react());`,
+  secondCallback: (test) =>
+    `const handle = (error) => (${test}) && react();\nawait send().then(undefined, handle);`,
+  caller: (test) =>
+    `async function inner() { await null; try { await send(); } catch (cause) { throw cause; } }
+    try { await inner(); } catch (error) { if (${test}) react(); }`,
+  callback: (test) =>
+    `try { await Promise.all([1].map(async () => { await null; await send(); })); } catch (error) { if (${test}) react(); }`,
+  replaced: (test) =>
+    `try { await send().catch(() => { throw new Error("other"); }); } catch (error) { if (${test}) react(); }`,
+  unrelated: (test) =>
+    `await send().catch(() => {});\ntry { await null; } catch (error) { if (${test}) react(); }`,
+};
+const RETRIES = {
+  loop: (test) =>
+    `for (let left = 2; left-- > 0; ) { try { return await send(); } catch (error) { if (!(${test})) throw error; react(); } }`,
+  helper: (test) =>
+    `async function withRetry(attempt, { when }) { try { await attempt(); } catch (error) { if (!when(error)) throw error; react(); await attempt(); } }
+    await withRetry(async () => { await null; await send(); }, { when: (error) => ${test} });`,
+};
+
+const names = (object) => fc.constantFrom(...Object.keys(object));
+const conditions = names(WORDS).chain((field) =>
+  fc.record({
+    field: fc.constant(field),
+    words: fc.subarray(WORDS[field], { minLength: 1, maxLength: Math.min(2, WORDS[field].length) }),
+    form: names(FORMS),
+  }),
+);
+const programs = fc.record({
+  tests: fc.array(conditions, { minLength: 1, maxLength: 2 }),
+  place: names(PLACES),
+  shape: fc.oneof(names(SINGLE_ATTEMPTS), names(RETRIES)),
+  isTyped: fc.boolean(),
+  option: fc.oneof(fc.constant(undefined), fc.constantFrom(undefined, "confirmed", ...LOST_REPLIES)),
+});
+
+async function load({ tests, place, shape, isTyped }) {
+  const parts = tests.map(({ field, words, form }, index) =>
+    FORMS[form](`${isTyped ? "(error as any)" : "error"}.${field}`, words, `KNOWN${index}`),
+  );
+  const [test, top, other = ""] = PLACES[place](
+    parts.map(([each]) => `(${each})`).join(" || "),
+    parts.map(([, each]) => each).join("\n"),
+  );
+  const [folder, ending] = [mkdtempSync(join(root, "case")), isTyped ? "ts" : "js"];
+  const body = { ...SINGLE_ATTEMPTS, ...RETRIES }[shape](test);
+  const files = {
+    pay: `${top}\n// error.code === "ECONNRESET"\nexport async function pay(send, react) {\n${body}\n}`,
+    other,
+    barrel: 'export * from "./other";',
+  };
+  for (const [name, text] of Object.entries(files))
+    writeFileSync(join(folder, `${name}.${ending}`), text.replaceAll(/(from "\.\/\w+)"/g, `$1.${ending}"`));
+  return (await import(join(folder, `pay.${ending}`))).pay;
+}
+
+async function reactsTo(pay, fields) {
+  let hasReacted = false;
+  await pay(throwing(fields), () => (hasReacted = true)).catch(() => {});
+  return hasReacted;
+}
+
+test("a search warns exactly if only a real client's error reaches the code", { timeout: 0 }, () =>
+  fc.assert(
+    fc.asyncProperty(programs, async (program) => {
+      const { option, shape } = program;
+      const pay = await load(program);
+      const onTimeout = option === "confirmed" ? (error) => Promise.reject(error) : throwing(option);
+      const api = external("api", createApi, option === undefined ? {} : { onTimeout });
+      const real = await Promise.all(LOST_REPLIES.map((each) => reactsTo(pay, each)));
+      const isJudged = option === undefined || (option !== "confirmed" && shape in RETRIES);
+      const isUnchecked = isJudged && real.includes(true) && !(await reactsTo(pay, option ?? OWN));
+      expect(await warningsOf(() => pay(api.send, () => {}))).toEqual(
+        isUnchecked
+          ? [expect.stringMatching(/^The code in (pay|other)\.[jt]s:\d+ compares an error of api.send/)]
+          : [],
+      );
+    }),
+    { seed: 1, numRuns: Number(process.env.COMPARED_RUNS ?? 150) },
+  ),
+);
+
+test("the warning's remedy finds the double charge, and the search makes no further run", async () => {
+  let [charges, bodies] = [0, 0];
+  function search(options) {
+    const api = external("api", () => ({ send: async () => void charges++ }), options);
+    const f = () => pRetry(api.send, { shouldRetry: ({ error }) => error.type === "StripeConnectionError" });
+    async function body(cluster) {
+      [charges, bodies] = [0, bodies + 1];
+      await tolerant(cluster);
+      expect(charges).toBeLessThan(2);
+    }
+    return checkEveryFault({ f }, body, TIMEOUTS);
+  }
+  // A library that calls the fake directly still gets a warning, because the handler is that of a retry.
+  expect((await search()).runs).toBe(bodies);
+  expect(console.warn.mock.calls).toEqual([[expect.stringContaining('with "StripeConnectionError".')]]);
+  await expect(search({ onTimeout: throwing({ type: "StripeConnectionError" }) })).rejects.toThrow(
+    "less than 2",
+  );
+});
+
+test("the text of the code's own deadline causes no warning", async () => {
+  const api = external("api", createApi, { obeysSignals: true });
+  const deadline = () => new Promise((_, reject) => setTimeout(reject, 100, new Error("timed out")));
+  const raced = () => Promise.race([api.send(), deadline()]).catch((error) => error.message === "timed out");
+  const signalled = () => api.send(AbortSignal.timeout(100)).catch((error) => error.name === "TimeoutError");
+  const reset = () => api.send(AbortSignal.timeout(100)).catch((error) => error.code === "ECONNRESET");
+  expect([await warningsOf(raced), await warningsOf(signalled)]).toEqual([[], []]);
+  expect(await warningsOf(reset)).toHaveLength(1);
+});
+
+test("a retry for another reason causes no warning, and the next item of a loop is no retry", async () => {
+  const api = external("api", createApi);
+  async function retrying() {
+    await api.send().catch((error) => (error.code === "ECONNRESET" || !error.status) && api.send());
+  }
+  async function continuing() {
+    for (const item of [1, 2]) await api.send(item).catch((error) => error.code === "ECONNRESET");
+  }
+  expect(await warningsOf(retrying)).toEqual([]);
+  expect(await warningsOf(continuing)).toHaveLength(1);
+});
+
+test("services that share a handler get their own warnings about codes, but not about classes", async () => {
+  const db = external("db", createApi);
+  const api = external("api", createApi, {
+    onTimeout: throwing({ code: "ECONNRESET", type: "StripeConnectionError" }),
+  });
+  const both = async () => [await api.send(), await db.send()];
+  expect(await warningsOf(() => both().catch((error) => error.type === "StripeConnectionError"))).toEqual([]);
+  expect(await warningsOf(async () => await both().catch((error) => error.code === "ECONNRESET"))).toEqual([
+    expect.stringContaining("an error of db.send"),
+  ]);
+});
+
+test("a fallback and a workflow's step get the warning", async () => {
+  const [api, db] = ["api", "db"].map((name) => external(name, createApi));
+  const fallback = () => db.send().catch(() => api.send().catch((error) => error.code === "EPIPE"));
+  const stepping = workflow(async (flow) => {
+    await flow.step(() => api.send().catch((error) => error.code === "EPIPE"));
+  });
+  for (const f of [fallback, stepping])
+    expect(await warningsOf(f)).toEqual([expect.stringContaining("an error of api.send")]);
+});
+
+test("an SDK over a fake fetch gets a warning only about a retry that never ran", async () => {
+  async function search(attempts, options) {
+    const fetch = external("fetch", () => async () => Response.json({}), options);
+    const post = () => axios.post("http://payments.invalid", 1, { adapter: "fetch", env: { fetch } });
+    async function retrying() {
+      for (let left = attempts; left > 0; left--)
+        try {
+          return void (await post());
+        } catch (error) {
+          if (error.code !== axios.AxiosError.ECONNABORTED) throw error;
+        }
+    }
+    const once = () => post().then(Boolean, (error) => error.code === "ECONNABORTED");
+    return warningsOf(attempts > 1 ? retrying : once);
+  }
+  expect(await search(1)).toEqual([]);
+  expect(await search(2)).toEqual([expect.stringContaining('"ECONNABORTED"')]);
+  expect(await search(2, { onTimeout: throwing({ code: "ECONNABORTED" }) })).toEqual([]);
+});
+
+class APIError extends Error {}
+class APIConnectionError extends APIError {}
+const OpenAI = { APIError };
+
+test("a base class gets a warning unless its handler requires a status", async () => {
+  async function search(pick, options) {
+    const api = external("api", createApi, options);
+    const programs = {
+      any: () => pRetry(api.send, { shouldRetry: ({ error }) => error instanceof OpenAI.APIError }),
+      noStatus: () =>
+        pRetry(api.send, {
+          shouldRetry: ({ error }) => error instanceof APIError && (!error.status || error.status >= 500),
+        }),
+      subclass: () =>
+        api.send().catch((error) => error instanceof APIError && error instanceof APIConnectionError),
+      limited: () =>
+        pRetry(api.send, {
+          shouldRetry: ({ error }) => error instanceof OpenAI.APIError && error.status === 429,
+        }),
+    };
+    return (await warningsOf(programs[pick])).length;
+  }
+  expect([await search("any"), await search("noStatus"), await search("subclass")]).toEqual([1, 1, 1]);
+  expect(await search("limited")).toBe(0);
+  expect(await search("subclass", { onTimeout: () => Promise.reject(new APIConnectionError()) })).toBe(0);
+});
+
+test("code that two checks notice gets one warning", async () => {
+  const fetch = external("fetch", () => async () => Response.json({}));
+  const byClass = () => fetch().then(Boolean, (error) => error instanceof APIConnectionError);
+  const byMessage = () =>
+    fetch().then(Boolean, (error) => error.message === "fetch failed" && fetch().then(Boolean));
+  expect(await warningsOf(byClass)).toEqual([expect.stringContaining("is an instance of")]);
+  expect(await warningsOf(byMessage, { faults: ["timeout", "outage"] })).toEqual([
+    expect.stringContaining("makes a further request"),
+  ]);
+});
