@@ -7,9 +7,9 @@ import { suggestsLostReply } from "../fakes/timeouts/client-kinds.ts";
 
 /** The codes of Node.js, undici, axios, Stripe, gRPC, MySQL, PostgreSQL and Prisma for a request that may have taken effect. */
 const CODE =
-  /\b(ECONNRESET|ECONNABORTED|EPIPE|E(SOCKET)?TIMED?OUT|ERR_NETWORK|UND_ERR_(SOCKET|HEADERS_TIMEOUT|BODY_TIMEOUT)|api_connection_error|DEADLINE_EXCEEDED|deadline-exceeded|PROTOCOL_CONNECTION_LOST|08006|57P01|P1008|P1017)\b/i;
+  /\b(ECONNRESET|ECONNABORTED|EPIPE|E(SOCKET)?TIMED?OUT|ERR_NETWORK|UND_ERR_(SOCKET|HEADERS_TIMEOUT|BODY_TIMEOUT)|api_connection_error|DEADLINE_EXCEEDED|deadline-exceeded|PROTOCOL_CONNECTION_LOST|08006|57P01|P1008|P1017)\b|^08$/i;
 const MESSAGE =
-  /socket hang up|fetch failed|failed to fetch|\btimed out\b|\btimeout\b|\bnetwork\b|connection (error|reset|terminated|closed|lost)/i;
+  /socket hang up|fetch failed|failed to fetch|\btimed out\b|\btimeout\b|^network$|\bnetwork ?(error|failure|request failed)|connection (error|reset|terminated|closed|lost)/i;
 const DEADLINE = /time(d )?out|deadline/i;
 
 export const isClassName = (word: string): boolean => /^[A-Z][A-Za-z]*(Error|Exception)$/.test(word);
@@ -50,7 +50,7 @@ export function acceptsSubclass(comparison: Comparison, code: readonly Syntax[])
   const texts = code.map(textOf);
   const hasText = (pattern: RegExp): boolean => texts.some((each) => pattern.test(each));
   return (
-    hasText(/^(![\w.?]+\.status(Code)?|[\w.?]+\.status(Code)? [=!]==? (undefined|null))$/) ||
+    hasText(/^(![\w.?]+\.status(Code)?|[\w.?]+\.status(Code)? ([=!]==? (undefined|null)|\?\? [1-9]\d*))$/) ||
     !hasText(/^[\w.?]+\.(status|statusCode|code|type)$/)
   );
 }

@@ -43,8 +43,39 @@ function warningOf(wanted: readonly Comparison[], { method, service, form }: Los
   const words = new Set(wanted.map(shown));
   const finding = `The code in ${file.path.split(/[\\/]/).at(-1)}:${node.loc!.start.line} compares an error of ${method}(...) with ${[...words].slice(0, 3).join(" or ")}.`;
   if (form === "converted")
-    return `${finding} The error from onTimeout does not match, so the search has never run that retry. Check the option onTimeout of external("${service}", ...).`;
-  return `${finding} bokisim's own timeout error does not match, so the search has not checked the code for that error. If the real client throws such an error, give external("${service}", ...) an option onTimeout that does so too. Otherwise, onTimeout(error) { throw error; } omits this warning.`;
+    return `${finding} The error from onTimeout does not match, so no timeout has caused that retry. Check the option onTimeout of external("${service}", ...).`;
+  return `${finding} bokisim's own timeout error does not match, so no timeout has reached that code. If the real client throws such an error, give external("${service}", ...) an option onTimeout that does so too. Otherwise, onTimeout(error) { throw error; } omits this warning.`;
+}
+
+/**
+ * Whether it is suspicious that a loss has not satisfied a handler. The user has chosen a converted error, and an SDK or an inner handler
+ * may have replaced the error. In those cases, only a retry that never ran is.
+ */
+const isSuspicious = ({ form, site }: Loss, { mayRetry, isWrapped }: Handler): boolean =>
+  mayRetry ? form !== "confirmed" : form === "own" && !isWrapped && !isCalledByLibrary(site);
+
+/** Returns the warning for each service whose losses have never satisfied a handler's tests for a lost reply. */
+function warningsOf(
+  handler: Handler,
+  losses: readonly Loss[],
+  files: SourceFiles,
+  matched: ReadonlySet<string>,
+): (readonly [service: string, warning: string])[] {
+  const code = codeOf(handler.code, files);
+  const sought = comparisonsIn(code, files).filter(
+    (each) => lostRepliesOf(each).length > 0 || (handler.mayRetry && acceptsSubclass(each, code)),
+  );
+  const isReached = (each: Comparison): boolean =>
+    (each.kind === "class" && matched.has(each.word)) || losses.some(({ texts }) => isSatisfied(each, texts));
+  // A class belongs to one client. If an error has matched it, the other services in the same `try` cannot throw it.
+  if (sought.some((each) => isClassName(each.word) && isReached(each))) return [];
+  return [...Map.groupBy(losses, ({ service }) => service)].flatMap(([service, own]) => {
+    if (own.some(({ isRetried, texts }) => isRetried || sought.some((each) => isSatisfied(each, texts))))
+      return [];
+    const loss = own.find((each) => isSuspicious(each, handler));
+    const wanted = sought.filter((each) => !(loss?.hasDeadline && isOfDeadline(each)));
+    return loss === undefined || wanted.length === 0 ? [] : [[service, warningOf(wanted, loss)] as const];
+  });
 }
 
 export class UnreachedHandlers {
@@ -75,30 +106,10 @@ export class UnreachedHandlers {
     for (const loss of this.losses)
       for (const handler of found.getOrInsertComputed(loss.site.stack, () => handlersOf(loss.site, files)))
         byHandler.getOrInsert(handler.code.node, { handler, losses: [] }).losses.push(loss);
-    for (const { handler, losses } of byHandler.values()) {
-      const code = codeOf(handler.code, files);
-      const sought = comparisonsIn(code, files).filter(
-        (each) => lostRepliesOf(each).length > 0 || (handler.mayRetry && acceptsSubclass(each, code)),
-      );
-      const isReached = (each: Comparison): boolean =>
-        (each.kind === "class" && matched.has(each.word)) ||
-        losses.some((loss) => isSatisfied(each, loss.texts));
-      // A class belongs to one client. If the handler has got it, the other services in the same `try` cannot throw it.
-      if (sought.some((each) => isClassName(each.word) && isReached(each))) continue;
-      for (const [service, own] of Map.groupBy(losses, (each) => each.service)) {
-        const hasRun = own.some(
-          (loss) => loss.isRetried || sought.some((each) => isSatisfied(each, loss.texts)),
-        );
-        if (hasRun || warned.has(service)) continue;
-        // The user has chosen a converted error, and an SDK may replace one. Only a retry that never ran is then suspicious.
-        const loss = own.find(({ form, site }) =>
-          handler.mayRetry ? form !== "confirmed" : form === "own" && !isCalledByLibrary(site),
-        );
-        const wanted = sought.filter((each) => !(loss?.hasDeadline && isOfDeadline(each)));
-        if (loss === undefined || wanted.length === 0) continue;
+    for (const { handler, losses } of byHandler.values())
+      for (const [service, warning] of warningsOf(handler, losses, files, matched)) {
+        if (!warned.has(service)) console.warn(warning);
         warned.add(service);
-        console.warn(warningOf(wanted, loss));
       }
-    }
   }
 }

@@ -1,6 +1,6 @@
 /** Lists the texts and classes with which a handler compares its error, including those in its helpers and constants. */
 
-import type { Node } from "@babel/types";
+import type { Node, SwitchStatement } from "@babel/types";
 import { isCatcher } from "./handlers.ts";
 import {
   childOf,
@@ -52,8 +52,8 @@ export function codeOf(handler: Syntax, files: SourceFiles): Syntax[] {
 function constantsOf(given: Syntax, files: SourceFiles, depth = 0): Constant[] {
   const syntax = files.valueOf(given);
   if (depth > DEPTH_MAX) return [];
-  // A library's constant, such as `AxiosError.ECONNABORTED`, has its value as its name.
-  if (syntax === undefined)
+  // A library's constant, such as `AxiosError.ECONNABORTED`, and a numeric one, such as `DEADLINE_EXCEEDED`, count by their names.
+  if (syntax === undefined || syntax.node.type === "NumericLiteral")
     return /^[A-Z_]+$/.test(nameOf(given.node) ?? "") ? [{ word: nameOf(given.node)! }] : [];
   const { node } = syntax;
   if (node.type === "StringLiteral") return [{ word: node.value }];
@@ -68,14 +68,19 @@ function constantsOf(given: Syntax, files: SourceFiles, depth = 0): Constant[] {
 
 /** Returns the error's fields that an expression reads, or undefined if it reads another field, such as an order's `status`. */
 function fieldsOf(subject: Syntax, files: SourceFiles): string[] | undefined {
-  const node = withoutTypes(subject.node);
-  const value = node.type === "Identifier" ? files.initialValueOf(subject) : subject;
-  const fields = [...textOf(value ?? subject).matchAll(FIELD)].map(([, cause, name]) =>
+  const value = withoutTypes(subject.node).type === "Identifier" ? files.initialValueOf(subject) : subject;
+  if (value === undefined) return [];
+  const fields = [...textOf(value).matchAll(FIELD)].map(([, cause, name]) =>
     cause ? `cause.${name}` : name!,
   );
-  if (fields.length === 0 && isMember(node)) return undefined;
-  return value === undefined ? [] : fields;
+  return fields.length === 0 && isMember(withoutTypes(value.node)) ? undefined : fields;
 }
+
+/** Returns the values of a switch's cases, except for those that only fall through to its `default`. */
+const distinctCasesOf = ({ cases }: SwitchStatement): Node[] =>
+  cases.flatMap(({ test }, index) =>
+    test && cases.slice(index).find((each) => !each.test || each.consequent.length > 0)?.test ? test : [],
+  );
 
 /** Returns the pairs of a subject and a constant that a node may compare. Either operand can be the constant. */
 function operandsOf(node: Node): (readonly [Node | undefined, Node, "equality" | "part"])[] {
@@ -85,10 +90,13 @@ function operandsOf(node: Node): (readonly [Node | undefined, Node, "equality" |
       [node.right, node.left, "equality"],
     ];
   if (node.type === "SwitchStatement")
-    return node.cases.flatMap(({ test }) => (test ? [[node.discriminant, test, "equality"] as const] : []));
+    return distinctCasesOf(node).map((test) => [node.discriminant, test, "equality"]);
   if (isMember(node) && node.computed) return [[node.property, node.object, "equality"]];
   if (node.type === "ObjectProperty" && /retr[yi]/i.test(nameOf(node.key) ?? ""))
     return [[undefined, node.value, "equality"]];
+  // A predicate such as `hasCode(error, "EPIPE")` compares its first argument with the others.
+  if (isCall(node) && /^(is|has|matches)[A-Z]/.test(nameOf(node.callee) ?? "") && node.arguments.length > 1)
+    return node.arguments.slice(1).map((each) => [node.arguments[0], each, "part"]);
   if (!(isCall(node) && isMember(node.callee)) || node.arguments[0] === undefined) return [];
   const [method, object, argument] = [nameOf(node.callee) ?? "", node.callee.object, node.arguments[0]];
   if (method === "some") return [[undefined, object, "part"]];

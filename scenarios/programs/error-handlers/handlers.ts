@@ -11,14 +11,21 @@ import {
   nameOf,
   type SourceFiles,
   type Syntax,
+  textOf,
   withoutTypes,
 } from "./source-files.ts";
 
 export interface Handler {
   readonly code: Syntax;
-  /** Whether the handler belongs to a loop or a helper that can repeat the call. */
+  /** Whether the handler repeats the call, or belongs to a loop or a helper that can. */
   readonly mayRetry: boolean;
+  /** Whether an inner handler has built another error from the call's own. */
+  readonly isWrapped: boolean;
 }
+
+const RETRY_HELPER = /retry|retries|backoff/i;
+/** These functions turn a promise's error into a value, which the rest of the caller examines. */
+const SETTLING_HELPER = /^(Promise\.allSettled|to|tryCatch|safe|safeAwait)$/;
 
 const isPromiseMethod = (node: Node): boolean => /^(then|catch|finally)$/.test(nameOf(node) ?? "");
 
@@ -46,13 +53,22 @@ function surroundingsOf(start: Syntax): Syntax[] {
   return found;
 }
 
-/** Whether a handler can throw its own error again, instead of a new one. */
-const rethrows = (code: Syntax): boolean =>
-  contentsOf(code).some(({ node }) => {
-    const isRejection = isCall(node) && nameOf(node.callee) === "reject";
-    const thrown = node.type === "ThrowStatement" ? node.argument : isRejection && node.arguments[0];
-    return Boolean(thrown) && withoutTypes(thrown as Node).type === "Identifier";
+/** Tells whether a handler can throw its error again, can only throw one that it builds from that error, or does neither. */
+function exitOf(code: Syntax): "rethrows" | "wraps" | "ends" {
+  const thrown = contentsOf(code).flatMap((each) => {
+    const { node } = each;
+    if (node.type === "ThrowStatement") return childOf(each, node.argument);
+    return isCall(node) && nameOf(node.callee) === "reject" && node.arguments[0]
+      ? childOf(each, node.arguments[0])
+      : [];
   });
+  if (thrown.some(({ node }) => withoutTypes(node).type === "Identifier")) return "rethrows";
+  const error =
+    code.node.type === "CatchClause" ? code.node.param : isFunction(code.node) ? code.node.params[0] : null;
+  const mentionsError = ({ node }: Syntax): boolean =>
+    node.type === "Identifier" && node.name === nameOf(error);
+  return thrown.some((each) => contentsOf(each).some(mentionsError)) ? "wraps" : "ends";
+}
 
 /** Returns the callback for errors, if a node is a call of `catch` or `then`. */
 const rejectionCallbackOf = (node: Node | undefined): Node | undefined =>
@@ -68,30 +84,43 @@ function catcherOf({ node, parent }: Syntax): Node | null | undefined {
   return isMember(outer) && outer.object === node ? rejectionCallbackOf(parent!.parent?.node) : undefined;
 }
 
+/** Whether a handler can repeat a call. `around` are the nodes that contain the call, and `outer` is the part that contains the handler. */
+function mayRepeat(code: Syntax, around: readonly Syntax[], outer: readonly Syntax[]): boolean {
+  if (outer.some(({ node }) => /^(For|While|DoWhile)Statement$/.test(node.type))) return true;
+  const calleeOf = (each: Syntax): string[] =>
+    isCall(each.node) ? [textOf(childOf(each, each.node.callee))] : [];
+  const [callee] = around.flatMap(calleeOf);
+  return contentsOf(code).flatMap(calleeOf).includes(callee!);
+}
+
 /** Returns the handlers around the user's frames of a call, innermost first, as far as they pass the error on. */
 export function handlersOf(site: Site, files: SourceFiles): Handler[] {
   const handlers = new Map<Node, Handler>();
+  let isWrapped = false;
   const resolved = (syntax: Syntax): Syntax => files.valueOf(syntax) ?? syntax;
+  const add = (code: Syntax, mayRetry: boolean): unknown =>
+    handlers.getOrInsert(code.node, { code, mayRetry, isWrapped });
   for (const position of positionsOfUser(site)) {
     const start = files.nodeAt(position);
     const around = start === undefined ? [] : surroundingsOf(startOfChain(start));
     for (const [index, syntax] of around.entries()) {
       const { node, parent } = syntax;
       const called = isCall(node) ? (nameOf(node.callee) ?? "") : "";
-      if (called === "allSettled") return [...handlers.values()];
+      const outer = around.slice(index);
+      if (isCall(node) && SETTLING_HELPER.test(textOf(childOf(syntax, node.callee)))) {
+        add(outer.find((each) => isFunction(each.node)) ?? syntax, false);
+        return [...handlers.values()];
+      }
       // The first argument of a retry helper is the attempt, and the others decide whether to repeat it.
-      for (const option of isCall(node) && /retry|retries|backoff/i.test(called)
-        ? node.arguments.slice(1)
-        : [])
-        handlers.set(option, { code: resolved(childOf(syntax, option)), mayRetry: true });
+      if (isCall(node) && RETRY_HELPER.test(called))
+        for (const option of node.arguments.slice(1)) add(resolved(childOf(syntax, option)), true);
       const catcher = catcherOf(syntax);
       if (!catcher) continue;
       const code = resolved(childOf(parent!, catcher));
-      const mayRetry = around
-        .slice(index)
-        .some((each) => /^(For|While|DoWhile)Statement$/.test(each.node.type));
-      handlers.set(code.node, { code, mayRetry });
-      if (!rethrows(code)) return [...handlers.values()];
+      add(code, mayRepeat(code, around, outer));
+      const exit = exitOf(code);
+      if (exit === "ends") return [...handlers.values()];
+      isWrapped ||= exit === "wraps";
     }
   }
   return [...handlers.values()];

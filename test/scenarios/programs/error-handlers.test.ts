@@ -46,6 +46,10 @@ test.each([
 
 test.each([
   ["pay.ts", `enum Codes { Lost = "EPIPE" }\r\n${catching("(<any>e).code === Codes.Lost")}`],
+  ["pay.ts", `const Status = { EPIPE: 4 };\n${catching("e.code === Status.EPIPE")}`],
+  ["pay.ts", catching('hasCode(e, "EPIPE")')],
+  ["pay.ts", 'const pay = () => retry(() => send(), { retryOn: ["EPIPE"] });'],
+  ["pay.ts", 'async function pay() { const [e] = await to(send()); return e?.code === "EPIPE"; }'],
   ["pay.tsx", `const page = <b>é</b>;\n${catching('e.code === "EPIPE"')}`],
   ["pay.cjs", `\uFEFF"use strict";\nreturn;\n${catching('e.code === "EPIPE"')}`],
   [

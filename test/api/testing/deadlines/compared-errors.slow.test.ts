@@ -35,6 +35,7 @@ const LOST_REPLIES = [
   { code: "ECONNRESET", message: "socket hang up" },
   { code: "ECONNABORTED" },
   { code: "P1017" },
+  { code: "ETIMEDOUT" },
   { name: "TimeoutError" },
   { type: "StripeConnectionError" },
   { message: "fetch failed", cause: { code: "UND_ERR_SOCKET" } },
@@ -45,7 +46,7 @@ const WORDS = {
   "cause?.code": ["UND_ERR_SOCKET", "ETIMEDOUT", "ENOTFOUND"],
   name: ["TimeoutError", "ValidationError", "LockTimeoutError"],
   type: ["StripeConnectionError", "StripeCardError"],
-  message: ["socket hang up", "fetch failed", "duplicate key", "lock timeout"],
+  message: ["socket hang up", "fetch failed", "duplicate key", "lock timeout", "card network unknown"],
   status: ["ECONNRESET"],
 };
 
@@ -70,6 +71,9 @@ const FORMS = {
   part: (subject, words) => [words.map((each) => `${subject}?.includes("${each}")`).join(" || ")],
   switch: (subject, words) => [
     `(() => { switch (${subject}) { ${words.map((each) => `case "${each}":`).join(" ")} return true; } })()`,
+  ],
+  fallthrough: (subject, words) => [
+    `(() => { switch (${subject}) { ${words.map((each) => `case "${each}":`).join(" ")} default: return false; } })()`,
   ],
   variable: (subject, words) => [
     `(() => { const found = ${subject}; return ${words.map((each) => `found === "${each}"`).join(" || ")}; })()`,
@@ -112,6 +116,8 @@ const SINGLE_ATTEMPTS = {
     try { await inner(); } catch (error) { if (${test}) react(); }`,
   callback: (test) =>
     `try { await Promise.all([1].map(async () => { await null; await send(); })); } catch (error) { if (${test}) react(); }`,
+  settled: (test) =>
+    `const [{ reason: error }] = await Promise.allSettled([send()]);\nif (error && (${test})) react();`,
   replaced: (test) =>
     `try { await send().catch(() => { throw new Error("other"); }); } catch (error) { if (${test}) react(); }`,
   unrelated: (test) =>
@@ -120,6 +126,12 @@ const SINGLE_ATTEMPTS = {
 const RETRIES = {
   loop: (test) =>
     `for (let left = 2; left-- > 0; ) { try { return await send(); } catch (error) { if (!(${test})) throw error; react(); } }`,
+  inline: (test) =>
+    `await send().catch((error) => { if (!(${test})) throw error; react(); return send(); });`,
+  wrapped: (test) =>
+    `const attempt = () => send().catch((cause) => { throw Object.assign(new Error(cause.message), cause); });
+    let left = 2;
+    while (left--) try { return await attempt(); } catch (error) { if (!(${test})) break; react(); }`,
   helper: (test) =>
     `async function withRetry(attempt, { when }) { try { await attempt(); } catch (error) { if (!when(error)) throw error; react(); await attempt(); } }
     await withRetry(async () => { await null; await send(); }, { when: (error) => ${test} });`,
