@@ -1,6 +1,6 @@
 /** Lets simulated code await cryptography, which Node.js runs in its thread pool. The results are real, and take no simulated time. */
 
-import { types } from "node:util";
+import { promisify, types } from "node:util";
 import type { Scope } from "../../../models/async/scope.ts";
 import { captureSite, placesOfUser } from "../../../models/system/user-code/source-line.ts";
 import type { AnyFunction, Patches } from "../patches.ts";
@@ -26,6 +26,30 @@ const METHODS = originalsOf(
   subtle,
   Object.getOwnPropertyNames(subtle).filter((name) => !IMMEDIATE.includes(name)),
 );
+
+/**
+ * A module often saves `promisify(scrypt)` when it loads, which is before a run can replace `scrypt`. This hook makes the saved function
+ * use that replacement whenever there is one. A spy that copies the hook gets none, so that `promisify` still calls the spy.
+ */
+function hookPromisify(name: string, original: AnyFunction): void {
+  if (promisify.custom in original || !Object.isExtensible(original)) return;
+  function current(...given: unknown[]): unknown {
+    const member: AnyFunction = Reflect.get(nodeCrypto, name);
+    return (Object.getPrototypeOf(member) === original ? member : original)(...given);
+  }
+  Object.defineProperties(current, { name: { value: name }, length: { value: original.length } });
+  Object.defineProperty(original, promisify.custom, {
+    configurable: true,
+    get() {
+      return this === original ? promisify(current) : undefined;
+    },
+    set(value) {
+      Object.defineProperty(this, promisify.custom, { value, writable: true, configurable: true });
+    },
+  });
+}
+
+for (const [name, original] of DERIVATIONS) hookPromisify(name, original as AnyFunction);
 
 /** The algorithms whose signatures or ciphertexts differ from one call to the next. */
 const RANDOMISED = /^(ECDSA|RSA-PSS|RSA-OAEP|ML-DSA)/;

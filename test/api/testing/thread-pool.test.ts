@@ -23,6 +23,8 @@ const imported = (algorithm, ...uses) => subtle.importKey("raw", KEY, algorithm,
 const password = (data) => subtle.importKey("raw", data, "PBKDF2", false, ["deriveBits", "deriveKey"]);
 const hex = (bytes) => Buffer.from(bytes).toString("hex");
 
+const [savedScrypt, savedPbkdf2] = [promisify(scrypt), promisify(pbkdf2)];
+
 const SAVED = [
   "gzip",
   "gunzip",
@@ -88,6 +90,9 @@ const STEPS = {
   pbkdf2: (data) => promisify(pbkdf2)(data, "salt", 2, 16, "sha1"),
   scrypt: (data) => promisify(scrypt)(data, "salt", 16, { N: 2 }),
   "scrypt with a bad cost": (data) => promisify(scrypt)(data, "salt", 16, { N: 3 }),
+  "saved scrypt": (data) => savedScrypt(data, "salt", 16, { N: 2 }),
+  "saved scrypt with a bad cost": (data) => savedScrypt(data, "salt", 16, { N: 3 }),
+  "saved pbkdf2": (data) => savedPbkdf2(data, "salt", 2, 16, "sha256"),
   hkdf: (data) => promisify(hkdf)("sha256", data, "salt", "info", 16),
   argon2: (message) =>
     promisify(nodeCrypto.argon2)("argon2id", {
@@ -283,6 +288,12 @@ test("a test's mock of scrypt stays in place", async () => {
   vi.spyOn(nodeCrypto, "scrypt").mockImplementation((done) => done(null, "mocked"));
   const f = () => promisify(nodeCrypto.scrypt)();
   expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toBe("mocked");
+});
+
+test("a saved promisify(scrypt) ignores a later mock, as it does without bokisim", async () => {
+  const mock = vi.spyOn(nodeCrypto, "scrypt").mockImplementation(() => {});
+  expect(await savedScrypt("a", "b", 8, { N: 2 })).toEqual(nodeCrypto.scryptSync("a", "b", 8, { N: 2 }));
+  expect(mock).not.toHaveBeenCalled();
 });
 
 test("a script that has signed in a run ends by itself, and prints no warning", { timeout: 60_000 }, () => {

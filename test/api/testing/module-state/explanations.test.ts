@@ -52,7 +52,7 @@ test("a failure keeps its fault if that fault has broken a module for all later 
   ]);
 });
 
-const savedScrypt = promisify(scrypt);
+const savedScrypt = promisify(scrypt.bind(null));
 
 test.each([
   [true, () => savedScrypt("a", "b", 8, { N: 2 })],
