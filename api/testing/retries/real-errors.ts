@@ -24,8 +24,7 @@ const termsOf = ({ word, kind }: Comparison): string[] =>
     : [word];
 
 function suggestsError(term: string, { kind, fields }: Comparison): boolean {
-  // bokisim's own error has the name `RequestError`.
-  if (isClassName(term)) return term !== "RequestError" && suggestsLostReply(term);
+  if (isClassName(term)) return suggestsLostReply(term);
   if (kind === "class") return false;
   const isOfMessage =
     fields.length === 0 ? kind !== "equality" : fields.some((each) => each.endsWith("message"));

@@ -296,6 +296,11 @@ test("a saved promisify(scrypt) ignores a later mock, as it does without bokisim
   expect(mock).not.toHaveBeenCalled();
 });
 
+test("promisify still calls a wrapper that has the members of scrypt", async () => {
+  const wrapper = new Proxy(scrypt, { apply: (_target, _this, [done]) => done(null, "wrapped") });
+  expect(await promisify(wrapper)()).toBe("wrapped");
+});
+
 test("a script that has signed in a run ends by itself, and prints no warning", { timeout: 60_000 }, () => {
   const script = `
     import { runOnce } from ${JSON.stringify(new URL("../../../api/testing.ts", import.meta.url))};

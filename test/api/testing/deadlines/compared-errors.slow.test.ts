@@ -310,6 +310,25 @@ test("a base class gets a warning unless its handler requires a status", async (
   expect(await search("subclass", { onTimeout: () => Promise.reject(new APIConnectionError()) })).toBe(0);
 });
 
+test("an error that the code builds from the timeout causes no warning", async () => {
+  const api = external("api", createApi);
+  const named = (cause) => Promise.reject(errorWith({ name: "NetworkError", cause }));
+  const byName = () =>
+    api
+      .send()
+      .catch(named)
+      .catch((error) => error.name === "NetworkError");
+  const fail = () => Promise.reject(new APIConnectionError());
+  async function byClass() {
+    try {
+      await api.send().catch((error) => (error.code ? fail() : Promise.reject(error)));
+    } catch (error) {
+      return error instanceof APIConnectionError;
+    }
+  }
+  expect([await warningsOf(byName), await warningsOf(byClass)]).toEqual([[], []]);
+});
+
 test("code that two checks notice gets one warning", async () => {
   const fetch = external("fetch", () => async () => Response.json({}));
   const byClass = () => fetch().then(Boolean, (error) => error instanceof APIConnectionError);
