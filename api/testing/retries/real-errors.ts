@@ -1,5 +1,6 @@
 /** Recognises the comparisons that look for a real client's lost reply, and decides whether an error satisfies one. */
 
+import { testsForNoReply } from "../../../scenarios/programs/error-handlers/branches.ts";
 import type { Comparison } from "../../../scenarios/programs/error-handlers/comparisons.ts";
 import { type Syntax, textOf } from "../../../scenarios/programs/error-handlers/source-files.ts";
 import { isObject } from "../fakes/shapes.ts";
@@ -12,7 +13,7 @@ const MESSAGE =
   /socket hang up|fetch failed|failed to fetch|\btimed out\b|\btimeout\b|^network$|\bnetwork ?(error|failure|request failed)|connection (error|reset|terminated|closed|lost)/i;
 const DEADLINE = /time(d )?out|deadline/i;
 
-export const isClassName = (word: string): boolean => /^[A-Z][A-Za-z]*(Error|Exception)$/.test(word);
+const isClassName = (word: string): boolean => /^[A-Z][A-Za-z]*(Error|Exception)$/.test(word);
 
 /** Returns a comparison's word, or the alternatives of its pattern without their punctuation. */
 const termsOf = ({ word, kind }: Comparison): string[] =>
@@ -35,8 +36,24 @@ function suggestsError(term: string, { kind, fields }: Comparison): boolean {
 export const lostRepliesOf = (comparison: Comparison): string[] =>
   termsOf(comparison).filter((term) => suggestsError(term, comparison));
 
-/** Whether the code's own deadline could give an error with this term. */
-export const mayBeOfDeadline = (term: string): boolean => DEADLINE.test(term) && !/^E[A-Z]+$/.test(term);
+/** Whether a comparison looks only for a timeout that the code can cause itself, with a timer or by throwing that text. */
+export function isOfOwnDeadline(comparison: Comparison, hasTimer: boolean): boolean {
+  const terms = lostRepliesOf(comparison);
+  const thrown =
+    comparison.at.file.text
+      .match(/throw new .*/g)
+      ?.join()
+      .toLowerCase() ?? "";
+  const isOwn = (term: string): boolean =>
+    DEADLINE.test(term) &&
+    !/^E[A-Z]+$/.test(term) &&
+    (hasTimer || (!isClassName(term) && thrown.includes(term.toLowerCase())));
+  return terms.length > 0 && terms.every(isOwn);
+}
+
+/** Whether a comparison looks for a code of Node's sockets, which any client can pass on. */
+export const isOfSocket = (comparison: Comparison): boolean =>
+  lostRepliesOf(comparison).some((term) => /^(ECONNRESET|EPIPE|ETIMEDOUT)$/.test(term));
 
 /** Whether a class is the base of an SDK's errors. Many programs have an `APIError` of their own. */
 const isBaseClass = ({ word, at }: Comparison): boolean =>
@@ -46,12 +63,8 @@ const isBaseClass = ({ word, at }: Comparison): boolean =>
 /** Whether a test for an SDK's base class accepts its errors of connections. They lack the status or the code that `code` may require. */
 export function acceptsSubclass(comparison: Comparison, code: readonly Syntax[]): boolean {
   if (comparison.kind !== "class" || !isBaseClass(comparison)) return false;
-  const texts = code.map(textOf);
-  const hasText = (pattern: RegExp): boolean => texts.some((each) => pattern.test(each));
-  return (
-    hasText(/^(![\w.?]+\.status(Code)?|[\w.?]+\.status(Code)? ([=!]==? (undefined|null)|\?\? [1-9]\d*))$/) ||
-    !hasText(/^[\w.?]+\.(status|statusCode|code|type)$/)
-  );
+  const isNarrowed = code.some((each) => /^[\w.?]+\.(status|statusCode|code|type)$/.test(textOf(each)));
+  return !isNarrowed || testsForNoReply(code).length > 0;
 }
 
 /** The texts of an error by field, and the names of its classes under `class`. */

@@ -5,21 +5,27 @@
 
 import { type IssuedRequest, isSamePoint } from "../../../models/system/operations/faults.ts";
 import {
+  canReplace,
+  mayRequest,
+  onlyThrows,
+  testsForNoReply,
+} from "../../../scenarios/programs/error-handlers/branches.ts";
+import {
   type Comparison,
   codeOf,
   comparisonsIn,
 } from "../../../scenarios/programs/error-handlers/comparisons.ts";
 import { type Handler, handlersOf } from "../../../scenarios/programs/error-handlers/handlers.ts";
-import { SourceFiles } from "../../../scenarios/programs/error-handlers/source-files.ts";
+import { SourceFiles, type Syntax } from "../../../scenarios/programs/error-handlers/source-files.ts";
 import { isCalledByLibrary, type LostCall } from "../fakes/timeouts/expected-errors.ts";
 import type { Run } from "../run.ts";
 import {
   acceptsSubclass,
   type ErrorTexts,
-  isClassName,
+  isOfOwnDeadline,
+  isOfSocket,
   isSatisfied,
   lostRepliesOf,
-  mayBeOfDeadline,
   textsOf,
 } from "./real-errors.ts";
 import { retryOf } from "./retry-chains.ts";
@@ -30,21 +36,25 @@ interface Loss extends Omit<LostCall, "error"> {
   readonly isRetried: boolean;
 }
 
+/** A handler with the losses that it has got. */
+interface UsedHandler {
+  readonly handler: Handler;
+  readonly losses: Loss[];
+  /** Whether a caller may retry what the handler throws, as when a client translates errors for a retry loop. */
+  hasOuterRetry: boolean;
+}
+
 const shown = ({ word, kind }: Comparison): string =>
   kind === "pattern" || kind === "class" ? word : `"${word}"`;
 
-function isOfDeadline(comparison: Comparison): boolean {
-  const terms = lostRepliesOf(comparison);
-  return terms.length > 0 && terms.every(mayBeOfDeadline);
-}
-
-function warningOf(wanted: readonly Comparison[], { method, service, form }: Loss): string {
+function warningOf(wanted: readonly Comparison[], losses: readonly Loss[]): string {
   const { file, node } = wanted[0]!.at;
-  const words = new Set(wanted.map(shown));
-  const finding = `The code in ${file.path.split(/[\\/]/).at(-1)}:${node.loc!.start.line} compares an error of ${method}(...) with ${[...words].slice(0, 3).join(" or ")}.`;
-  if (form === "converted")
-    return `${finding} The error from onTimeout does not match, so no timeout has caused that retry. Check the option onTimeout of external("${service}", ...).`;
-  return `${finding} bokisim's own timeout error does not match, so no timeout has reached that code. If the real client throws such an error, give external("${service}", ...) an option onTimeout that does so too. Otherwise, onTimeout(error) { throw error; } omits this warning.`;
+  const listed = (texts: readonly string[]): string => [...new Set(texts)].slice(0, 3).join(" or ");
+  const option = `onTimeout of ${listed(losses.map(({ service }) => `external("${service}", ...)`))}`;
+  const finding = `The code in ${file.path.split(/[\\/]/).at(-1)}:${node.loc!.start.line} compares an error of ${listed(losses.map(({ method }) => `${method}(...)`))} with ${listed(wanted.map(shown))}.`;
+  if (losses.every(({ form }) => form === "converted"))
+    return `${finding} The error from onTimeout does not match, so no timeout has caused that retry. Check the option ${option}.`;
+  return `${finding} bokisim's own timeout error does not match, so no timeout has reached that code. If the real client throws such an error, throw one in the option ${option}. Otherwise, onTimeout(error) { throw error; } omits this warning.`;
 }
 
 /**
@@ -54,28 +64,45 @@ function warningOf(wanted: readonly Comparison[], { method, service, form }: Los
 const isSuspicious = ({ form, site }: Loss, { mayRetry, isWrapped }: Handler): boolean =>
   mayRetry ? form !== "confirmed" : form === "own" && !isWrapped && !isCalledByLibrary(site);
 
-/** Returns the warning for each service whose losses have never satisfied a handler's tests for a lost reply. */
-function warningsOf(
-  handler: Handler,
-  losses: readonly Loss[],
+/** Returns a handler's tests for a lost reply that can lead to a request, and the losses of the services that never passed them. */
+function unreachedIn(
+  { handler, losses, hasOuterRetry }: UsedHandler,
   files: SourceFiles,
   matched: ReadonlySet<string>,
-): (readonly [service: string, warning: string])[] {
-  const code = codeOf(handler.code, files);
-  const sought = comparisonsIn(code, files).filter(
+): { readonly wanted: Comparison[]; readonly missed: Loss[] } {
+  const code =
+    handler.mayRetry || hasOuterRetry || mayRequest(handler.code) ? codeOf(handler.code, files) : [];
+  const comparisons = comparisonsIn(code, files);
+  const sought = comparisons.filter(
     (each) => lostRepliesOf(each).length > 0 || (handler.mayRetry && acceptsSubclass(each, code)),
   );
-  const isReached = (each: Comparison): boolean =>
-    (each.kind === "class" && matched.has(each.word)) || losses.some(({ texts }) => isSatisfied(each, texts));
-  // A class belongs to one client. If an error has matched it, the other services in the same `try` cannot throw it.
-  if (sought.some((each) => isClassName(each.word) && isReached(each))) return [];
-  return [...Map.groupBy(losses, ({ service }) => service)].flatMap(([service, own]) => {
-    if (own.some(({ isRetried, texts }) => isRetried || sought.some((each) => isSatisfied(each, texts))))
-      return [];
-    const loss = own.find((each) => isSuspicious(each, handler));
-    const wanted = sought.filter((each) => !(loss?.hasDeadline && isOfDeadline(each)));
-    return loss === undefined || wanted.length === 0 ? [] : [[service, warningOf(wanted, loss)] as const];
-  });
+  const isAlternative = (test: Syntax): boolean =>
+    canReplace(
+      test,
+      sought.map(({ at }) => at),
+    );
+  // A wider test, such as `code.startsWith("E")`, can take a timeout along the same path.
+  const accepting = [
+    ...sought,
+    ...comparisons.filter(({ fields, at }) => fields.length > 0 && isAlternative(at)),
+  ];
+  const acceptsAll = testsForNoReply(code).some(isAlternative);
+  const hasPassed = ({ isRetried, texts }: Loss): boolean =>
+    isRetried || acceptsAll || accepting.some((each) => isSatisfied(each, texts));
+  const passed = new Set(losses.filter(hasPassed).map(({ service }) => service));
+  const hasRun = passed.size > 0 || sought.some(({ kind, word }) => kind === "class" && matched.has(word));
+  const missed = losses.filter(
+    (each) => !passed.has(each.service) && isSuspicious(each, handler) && (!hasRun || each.form === "own"),
+  );
+  const hasTimer = missed.every(({ hasDeadline }) => hasDeadline);
+  // Most errors belong to one client. If the handler has got one, the other services can only cause a socket's error.
+  const wanted = sought.filter(
+    (each) =>
+      (!hasRun || isOfSocket(each)) &&
+      !isOfOwnDeadline(each, hasTimer) &&
+      (hasOuterRetry || !onlyThrows(each.at)),
+  );
+  return { wanted, missed };
 }
 
 export class UnreachedHandlers {
@@ -98,18 +125,25 @@ export class UnreachedHandlers {
     this.losses.push({ ...rest, site: { stack: site.stack }, texts: textsOf(error), isRetried });
   }
 
-  /** Warns once for each service that is not in `warned`. `matched` are the names of the classes that some error has matched. */
+  /** Names each service in at most one warning, unless it is in `warned`. `matched` are the names of the classes that some error has matched. */
   warn(warned: Set<string>, matched: ReadonlySet<string>): void {
     const files = new SourceFiles();
     const found = new Map<string | undefined, Handler[]>();
-    const byHandler = new Map<object, { readonly handler: Handler; readonly losses: Loss[] }>();
-    for (const loss of this.losses)
-      for (const handler of found.getOrInsertComputed(loss.site.stack, () => handlersOf(loss.site, files)))
-        byHandler.getOrInsert(handler.code.node, { handler, losses: [] }).losses.push(loss);
-    for (const { handler, losses } of byHandler.values())
-      for (const [service, warning] of warningsOf(handler, losses, files, matched)) {
-        if (!warned.has(service)) console.warn(warning);
-        warned.add(service);
+    const byHandler = new Map<object, UsedHandler>();
+    for (const loss of this.losses) {
+      const handlers = found.getOrInsertComputed(loss.site.stack, () => handlersOf(loss.site, files));
+      for (const [index, handler] of handlers.entries()) {
+        const used = byHandler.getOrInsert(handler.code.node, { handler, losses: [], hasOuterRetry: false });
+        used.losses.push(loss);
+        used.hasOuterRetry ||= handlers.slice(index + 1).some(({ mayRetry }) => mayRetry);
       }
+    }
+    for (const used of byHandler.values()) {
+      const { wanted, missed } = unreachedIn(used, files, matched);
+      const fresh = missed.filter(({ service }) => !warned.has(service));
+      if (wanted.length === 0 || fresh.length === 0) continue;
+      console.warn(warningOf(wanted, fresh));
+      for (const { service } of fresh) warned.add(service);
+    }
   }
 }

@@ -93,6 +93,22 @@ function mayRepeat(code: Syntax, around: readonly Syntax[], outer: readonly Synt
   return contentsOf(code).flatMap(calleeOf).includes(callee!);
 }
 
+/** Returns the arguments that decide whether to repeat an attempt, as in `retry(attempt, options)` or `retry(options).execute(attempt)`. */
+function retryOptionsOf(syntax: Syntax, files: SourceFiles): Syntax[] {
+  const argumentsOf = (call: Syntax | undefined): Syntax[] =>
+    call !== undefined && isCall(call.node) && RETRY_HELPER.test(nameOf(call.node.callee) ?? "")
+      ? call.node.arguments.map((each) => childOf(call, each))
+      : [];
+  const { node } = syntax;
+  const policy =
+    isCall(node) && isMember(node.callee) && nameOf(node.callee) === "execute"
+      ? node.callee.object
+      : undefined;
+  return policy === undefined
+    ? argumentsOf(syntax).slice(1)
+    : argumentsOf(files.valueOf(childOf(syntax, policy)));
+}
+
 /** Returns the handlers around the user's frames of a call, innermost first, as far as they pass the error on. */
 export function handlersOf(site: Site, files: SourceFiles): Handler[] {
   const handlers = new Map<Node, Handler>();
@@ -105,15 +121,12 @@ export function handlersOf(site: Site, files: SourceFiles): Handler[] {
     const around = start === undefined ? [] : surroundingsOf(startOfChain(start));
     for (const [index, syntax] of around.entries()) {
       const { node, parent } = syntax;
-      const called = isCall(node) ? (nameOf(node.callee) ?? "") : "";
       const outer = around.slice(index);
       if (isCall(node) && SETTLING_HELPER.test(textOf(childOf(syntax, node.callee)))) {
         add(outer.find((each) => isFunction(each.node)) ?? syntax, false);
         return [...handlers.values()];
       }
-      // The first argument of a retry helper is the attempt, and the others decide whether to repeat it.
-      if (isCall(node) && RETRY_HELPER.test(called))
-        for (const option of node.arguments.slice(1)) add(resolved(childOf(syntax, option)), true);
+      for (const option of retryOptionsOf(syntax, files)) add(resolved(option), true);
       const catcher = catcherOf(syntax);
       if (!catcher) continue;
       const code = resolved(childOf(parent!, catcher));

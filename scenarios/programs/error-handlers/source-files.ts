@@ -1,6 +1,5 @@
 /** Parses the user's source files, and finds the declaration of a name in a file or in the project's files that it imports. */
 
-import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { unescape as unescapeUrl } from "node:querystring";
 import { parse } from "@babel/parser";
@@ -13,6 +12,9 @@ import type {
   OptionalMemberExpression,
 } from "@babel/types";
 import type { Position } from "../../../models/system/user-code/source-line.ts";
+
+/** Unlike an import, this keeps the reads away from a test's spy or mock. */
+const { readFileSync } = process.getBuiltinModule("node:fs");
 
 /** A node of a file's syntax tree. */
 export interface Syntax<Kind extends Node = Node> {

@@ -50,6 +50,7 @@ test.each([
   ["pay.ts", catching('hasCode(e, "EPIPE")')],
   ["pay.ts", 'const pay = () => retry(() => send(), { retryOn: ["EPIPE"] });'],
   ["pay.ts", 'async function pay() { const [e] = await to(send()); return e?.code === "EPIPE"; }'],
+  ["pay.ts", 'const policy = retry(handleWhen((e) => e.code === "EPIPE"));\npolicy.execute(() => send());'],
   ["pay.tsx", `const page = <b>é</b>;\n${catching('e.code === "EPIPE"')}`],
   ["pay.cjs", `\uFEFF"use strict";\nreturn;\n${catching('e.code === "EPIPE"')}`],
   [

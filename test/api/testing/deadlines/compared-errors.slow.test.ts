@@ -1,6 +1,7 @@
 /** The warning about code that compares an error with a real client's texts. The oracle is that code's reaction outside any simulation. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import fs, { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import axios from "axios";
@@ -21,6 +22,7 @@ const tolerant = (cluster) =>
     () => cluster.settle(),
   );
 const createApi = () => ({ async send() {} });
+const compensate = async () => {};
 const errorWith = (fields) => Object.assign(new Error("failed"), fields);
 const throwing = (fields) => () => Promise.reject(errorWith(fields));
 
@@ -105,23 +107,32 @@ const PLACES = {
   ],
 };
 
-/** Each returns the body of `pay(send, react)`. The code calls `react` if it accepts the error. */
+/** Each returns the body of `pay(send, react)`. `react` stands for a further request. */
 const SINGLE_ATTEMPTS = {
-  try: (test) => `try { await send(); } catch (error) { if (${test}) react(); }`,
+  try: (test) => `try { await send(); } catch (error) { if (${test}) await react(); }`,
   catch: (test) => `await send().then(() => {}).catch((error) => (${test}) && react());`,
   secondCallback: (test) =>
     `const handle = (error) => (${test}) && react();\nawait send().then(undefined, handle);`,
   caller: (test) =>
     `async function inner() { await null; try { await send(); } catch (cause) { throw cause; } }
-    try { await inner(); } catch (error) { if (${test}) react(); }`,
+    try { await inner(); } catch (error) { if (${test}) await react(); }`,
   callback: (test) =>
-    `try { await Promise.all([1].map(async () => { await null; await send(); })); } catch (error) { if (${test}) react(); }`,
+    `try { await Promise.all([1].map(async () => { await null; await send(); })); } catch (error) { if (${test}) await react(); }`,
   settled: (test) =>
-    `const [{ reason: error }] = await Promise.allSettled([send()]);\nif (error && (${test})) react();`,
+    `const [{ reason: error }] = await Promise.allSettled([send()]);\nif (error && (${test})) await react();`,
+  translated: (test) =>
+    `class Lost extends Error {}
+    const attempt = () => send().catch((error) => { if (${test}) throw new Lost(); throw error; });
+    for (let left = 2; left--; ) try { return await attempt(); } catch (error) { if (!(error instanceof Lost)) break; react(); }`,
   replaced: (test) =>
-    `try { await send().catch(() => { throw new Error("other"); }); } catch (error) { if (${test}) react(); }`,
+    `try { await send().catch(() => { throw new Error("other"); }); } catch (error) { if (${test}) await react(); }`,
+  logging: (test) => `try { await send(); } catch (error) { if (${test}) error.isLost = true; }`,
+  noReply: (test) =>
+    `try { await send(); } catch (error) { if (!error.response || ${test}) return react(); }`,
+  noReplyAnd: (test) =>
+    `try { await send(); } catch (error) { if (error.status === undefined && (${test})) return react(); }`,
   unrelated: (test) =>
-    `await send().catch(() => {});\ntry { await null; } catch (error) { if (${test}) react(); }`,
+    `await send().catch(() => {});\ntry { await null; } catch (error) { if (${test}) await react(); }`,
 };
 const RETRIES = {
   loop: (test) =>
@@ -222,20 +233,30 @@ test("the warning's remedy finds the double charge, and the search makes no furt
 test("the text of the code's own deadline causes no warning", async () => {
   const api = external("api", createApi, { obeysSignals: true });
   const deadline = () => new Promise((_, reject) => setTimeout(reject, 100, new Error("timed out")));
-  const raced = () => Promise.race([api.send(), deadline()]).catch((error) => error.message === "timed out");
-  const signalled = () => api.send(AbortSignal.timeout(100)).catch((error) => error.name === "TimeoutError");
-  const reset = () => api.send(AbortSignal.timeout(100)).catch((error) => error.code === "ECONNRESET");
-  expect([await warningsOf(raced), await warningsOf(signalled)]).toEqual([[], []]);
+  const raced = () =>
+    Promise.race([api.send(), deadline()]).catch((error) => error.message === "timed out" && compensate());
+  const signalled = () =>
+    api.send(AbortSignal.timeout(100)).catch((error) => error.name === "TimeoutError" && compensate());
+  const reset = () =>
+    api.send(AbortSignal.timeout(100)).catch((error) => error.code === "ECONNRESET" && compensate());
+  async function poll() {
+    await api.send();
+    if (Date.now() < 0) throw new Error("Polling timed out");
+  }
+  const polling = async () =>
+    await poll().catch((error) => error.message.includes("polling timed out") && compensate());
+  for (const f of [raced, signalled, polling]) expect(await warningsOf(f)).toEqual([]);
   expect(await warningsOf(reset)).toHaveLength(1);
 });
 
 test("a retry for another reason causes no warning, and the next item of a loop is no retry", async () => {
   const api = external("api", createApi);
   async function retrying() {
-    await api.send().catch((error) => (error.code === "ECONNRESET" || !error.status) && api.send());
+    await api.send().catch((error) => (error.code === "ECONNRESET" || error.stack) && api.send());
   }
   async function continuing() {
-    for (const item of [1, 2]) await api.send(item).catch((error) => error.code === "ECONNRESET");
+    for (const item of [1, 2])
+      await api.send(item).catch((error) => error.code === "ECONNRESET" && compensate());
   }
   expect(await warningsOf(retrying)).toEqual([]);
   expect(await warningsOf(continuing)).toHaveLength(1);
@@ -247,17 +268,22 @@ test("services that share a handler get their own warnings about codes, but not 
     onTimeout: throwing({ code: "ECONNRESET", type: "StripeConnectionError" }),
   });
   const both = async () => [await api.send(), await db.send()];
-  expect(await warningsOf(() => both().catch((error) => error.type === "StripeConnectionError"))).toEqual([]);
-  expect(await warningsOf(async () => await both().catch((error) => error.code === "ECONNRESET"))).toEqual([
-    expect.stringContaining("an error of db.send"),
-  ]);
+  expect(
+    await warningsOf(
+      async () => await both().catch((error) => error.type === "StripeConnectionError" && compensate()),
+    ),
+  ).toEqual([]);
+  expect(
+    await warningsOf(async () => await both().catch((error) => error.code === "ECONNRESET" && compensate())),
+  ).toEqual([expect.stringContaining("an error of db.send")]);
 });
 
 test("a fallback and a workflow's step get the warning", async () => {
   const [api, db] = ["api", "db"].map((name) => external(name, createApi));
-  const fallback = () => db.send().catch(() => api.send().catch((error) => error.code === "EPIPE"));
+  const fallback = () =>
+    db.send().catch(() => api.send().catch((error) => error.code === "EPIPE" && compensate()));
   const stepping = workflow(async (flow) => {
-    await flow.step(() => api.send().catch((error) => error.code === "EPIPE"));
+    await flow.step(() => api.send().catch((error) => error.code === "EPIPE" && compensate()));
   });
   for (const f of [fallback, stepping])
     expect(await warningsOf(f)).toEqual([expect.stringContaining("an error of api.send")]);
@@ -275,7 +301,7 @@ test("an SDK over a fake fetch gets a warning only about a retry that never ran"
           if (error.code !== axios.AxiosError.ECONNABORTED) throw error;
         }
     }
-    const once = () => post().then(Boolean, (error) => error.code === "ECONNABORTED");
+    const once = () => post().then(Boolean, (error) => error.code === "ECONNABORTED" && compensate());
     return warningsOf(attempts > 1 ? retrying : once);
   }
   expect(await search(1)).toEqual([]);
@@ -297,7 +323,9 @@ test("a base class gets a warning unless its handler requires a status", async (
           shouldRetry: ({ error }) => error instanceof APIError && (!error.status || error.status >= 500),
         }),
       subclass: () =>
-        api.send().catch((error) => error instanceof APIError && error instanceof APIConnectionError),
+        api
+          .send()
+          .catch((error) => error instanceof APIError && error instanceof APIConnectionError && compensate()),
       limited: () =>
         pRetry(api.send, {
           shouldRetry: ({ error }) => error instanceof OpenAI.APIError && error.status === 429,
@@ -317,13 +345,13 @@ test("an error that the code builds from the timeout causes no warning", async (
     api
       .send()
       .catch(named)
-      .catch((error) => error.name === "NetworkError");
+      .catch((error) => error.name === "NetworkError" && compensate());
   const fail = () => Promise.reject(new APIConnectionError());
   async function byClass() {
     try {
       await api.send().catch((error) => (error.code ? fail() : Promise.reject(error)));
     } catch (error) {
-      return error instanceof APIConnectionError;
+      return error instanceof APIConnectionError && compensate();
     }
   }
   expect([await warningsOf(byName), await warningsOf(byClass)]).toEqual([[], []]);
@@ -331,11 +359,56 @@ test("an error that the code builds from the timeout causes no warning", async (
 
 test("code that two checks notice gets one warning", async () => {
   const fetch = external("fetch", () => async () => Response.json({}));
-  const byClass = () => fetch().then(Boolean, (error) => error instanceof APIConnectionError);
+  const byClass = () => fetch().then(Boolean, (error) => error instanceof APIConnectionError && compensate());
   const byMessage = () =>
     fetch().then(Boolean, (error) => error.message === "fetch failed" && fetch().then(Boolean));
   expect(await warningsOf(byClass)).toEqual([expect.stringContaining("is an instance of")]);
   expect(await warningsOf(byMessage, { faults: ["timeout", "outage"] })).toEqual([
     expect.stringContaining("makes a further request"),
   ]);
+});
+
+test("a wider test, or a test that only ends the retries, causes no warning", async () => {
+  const api = external("api", createApi);
+  const wider = () =>
+    api
+      .send()
+      .catch((error) => (error.message === "socket hang up" || error.code.startsWith("E")) && compensate());
+  async function vetoing() {
+    for (;;)
+      try {
+        return await api.send();
+      } catch (error) {
+        if (error.code === "ECONNRESET") throw new Error("the outcome is unknown");
+        if (error.status !== 429) throw error;
+      }
+  }
+  expect([await warningsOf(wider), await warningsOf(vetoing)]).toEqual([[], []]);
+});
+
+test("one warning names the services of a retry, and ends when one of them has caused it", async () => {
+  async function search(dbCode) {
+    const db = external("db", createApi, { onTimeout: throwing({ code: dbCode }) });
+    const api = external("api", createApi, { onTimeout: throwing({ code: "ETIMEDOUT" }) });
+    const attempt = async () => [await db.send(), await api.send()];
+    const shouldRetry = ({ error }) => ["57P01", "EPIPE"].includes(error.code);
+    return warningsOf(async () => await pRetry(attempt, { shouldRetry, minTimeout: 1 }));
+  }
+  expect(await search("wrong")).toEqual([expect.stringContaining("of db.send(...) or api.send(...) with")]);
+  expect(await search("57P01")).toEqual([]);
+});
+
+test("a spy on the file system neither sees the search nor hides its warning", async () => {
+  const api = external("api", createApi);
+  const read = vi.spyOn(fs, "readFileSync").mockReturnValue("{}");
+  syncBuiltinESMExports();
+  try {
+    const warnings = await warningsOf(() =>
+      api.send().catch((error) => error.code === "EPIPE" && compensate()),
+    );
+    expect([warnings.length, read.mock.calls]).toEqual([1, []]);
+  } finally {
+    read.mockRestore();
+    syncBuiltinESMExports();
+  }
 });
