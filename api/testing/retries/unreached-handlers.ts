@@ -58,8 +58,8 @@ function warningOf(wanted: readonly Comparison[], losses: readonly Loss[]): stri
 }
 
 /**
- * Whether it is suspicious that a loss has not satisfied a handler. The user has chosen a converted error, and an SDK or an inner handler
- * may have replaced the error. In those cases, only a retry that never ran is.
+ * Whether a loss that fails a handler's tests deserves a warning. If `onTimeout`, an SDK or an inner handler has replaced bokisim's error,
+ * it does only if the handler is a retry.
  */
 const isSuspicious = ({ form, site }: Loss, { mayRetry, isWrapped }: Handler): boolean =>
   mayRetry ? form !== "confirmed" : form === "own" && !isWrapped && !isCalledByLibrary(site);
@@ -125,7 +125,7 @@ export class UnreachedHandlers {
     this.losses.push({ ...rest, site: { stack: site.stack }, texts: textsOf(error), isRetried });
   }
 
-  /** Names each service in at most one warning, unless it is in `warned`. `matched` are the names of the classes that some error has matched. */
+  /** Gives at most one warning about each service, and none about those in `warned`. `matched` names the classes that an error has matched. */
   warn(warned: Set<string>, matched: ReadonlySet<string>): void {
     const files = new SourceFiles();
     const found = new Map<string | undefined, Handler[]>();

@@ -34,7 +34,9 @@ export function onlyThrows(comparison: Syntax): boolean {
   const around = expressionsAround(comparison);
   const branch = around.at(-1)!.parent;
   const negations = around.filter(({ node }) => hasOperator(node, /^!/)).length;
-  if (branch?.node.type !== "IfStatement" || negations % 2 === 1) return false;
+  // A further comparison, such as `text.indexOf("EPIPE") < 0`, can also negate the test.
+  const isComparedAgain = around.slice(1).some(({ node }) => node.type === "BinaryExpression");
+  if (branch?.node.type !== "IfStatement" || negations % 2 === 1 || isComparedAgain) return false;
   const { consequent } = branch.node;
   const last = consequent.type === "BlockStatement" ? consequent.body.at(-1) : consequent;
   return last?.type === "ThrowStatement" && !mayRequest(childOf(branch, consequent));

@@ -386,6 +386,16 @@ test("a wider test, or a test that only ends the retries, causes no warning", as
   expect([await warningsOf(wider), await warningsOf(vetoing)]).toEqual([[], []]);
 });
 
+test("a test that throws for all other errors gets the warning", async () => {
+  const api = external("api", createApi);
+  const f = () =>
+    api.send().catch((error) => {
+      if (String(error).indexOf("ECONNRESET") < 0) throw error;
+      return compensate();
+    });
+  expect(await warningsOf(f)).toHaveLength(1);
+});
+
 test("one warning names the services of a retry, and ends when one of them has caused it", async () => {
   async function search(dbCode) {
     const db = external("db", createApi, { onTimeout: throwing({ code: dbCode }) });
