@@ -84,13 +84,25 @@ function catcherOf({ node, parent }: Syntax): Node | null | undefined {
   return isMember(outer) && outer.object === node ? rejectionCallbackOf(parent!.parent?.node) : undefined;
 }
 
-/** Whether a handler can repeat a call. `around` are the nodes that contain the call, and `outer` is the part that contains the handler. */
+/** Returns the name of a function, of a method, or of the variable or field that holds a function. */
+function nameOfFunction({ node, parent }: Syntax): string | undefined {
+  const [own, holder] = [node, parent?.node] as ({ id?: Node; key?: Node } | undefined)[];
+  return nameOf(own?.id ?? own?.key ?? holder?.id ?? holder?.key);
+}
+
+/**
+ * Whether a handler lies in a loop, makes the failed call again, or calls its own function. `around` are the nodes that contain the
+ * failed call, and `outer` are those of them that also contain the handler.
+ */
 function mayRepeat(code: Syntax, around: readonly Syntax[], outer: readonly Syntax[]): boolean {
   if (outer.some(({ node }) => /^(For|While|DoWhile)Statement$/.test(node.type))) return true;
   const calleeOf = (each: Syntax): string[] =>
     isCall(each.node) ? [textOf(childOf(each, each.node.callee))] : [];
-  const [callee] = around.flatMap(calleeOf);
-  return contentsOf(code).flatMap(calleeOf).includes(callee!);
+  const own = nameOfFunction(outer.at(-1)!);
+  const repeating = [around.flatMap(calleeOf)[0], own, `this.${own}`];
+  return contentsOf(code)
+    .flatMap(calleeOf)
+    .some((each) => repeating.includes(each));
 }
 
 /** Returns the arguments that decide whether to repeat an attempt, as in `retry(attempt, options)` or `retry(options).execute(attempt)`. */

@@ -139,6 +139,9 @@ const RETRIES = {
     `for (let left = 2; left-- > 0; ) { try { return await send(); } catch (error) { if (!(${test})) throw error; react(); } }`,
   inline: (test) =>
     `await send().catch((error) => { if (!(${test})) throw error; react(); return send(); });`,
+  recursive: (test) =>
+    `const attempt = async (left) => { try { await send(); } catch (error) { if (left && (${test})) return react(), attempt(0); } };
+    await attempt(1);`,
   wrapped: (test) =>
     `const attempt = () => send().catch((cause) => { throw Object.assign(new Error(cause.message), cause); });
     let left = 2;
