@@ -6,9 +6,9 @@ import { type Syntax, textOf } from "../../../scenarios/programs/error-handlers/
 import { isObject } from "../fakes/shapes.ts";
 import { suggestsLostReply } from "../fakes/timeouts/client-kinds.ts";
 
-/** The codes of Node.js, undici, axios, Stripe, gRPC, MySQL, PostgreSQL and Prisma for a request that may have taken effect. */
+/** The codes of Node.js, undici, axios, Nodemailer, Stripe, gRPC, MySQL, PostgreSQL and Prisma for a request that may have taken effect. */
 const CODE =
-  /\b(ECONNRESET|ECONNABORTED|EPIPE|E(SOCKET)?TIMED?OUT|ERR_NETWORK|UND_ERR_(SOCKET|HEADERS_TIMEOUT|BODY_TIMEOUT)|api_connection_error|DEADLINE_EXCEEDED|deadline-exceeded|PROTOCOL_CONNECTION_LOST|08006|57P01|P1008|P1017)\b|^08$/i;
+  /\b(E(CONN|NET)(RESET|ABORTED|CLOSED)|ECONNECTION|ESOCKET\w*|EPIPE|ETIMED?OUT|ERR_NETWORK|UND_ERR_(SOCKET|HEADERS_TIMEOUT|BODY_TIMEOUT)|api_connection_error|DEADLINE_EXCEEDED|deadline-exceeded|PROTOCOL_CONNECTION_LOST|08006|57P01|P1008|P1017)\b|^08$/i;
 const MESSAGE =
   /socket hang up|fetch failed|failed to fetch|\btimed out\b|\btimeout\b|^network$|\bnetwork ?(error|failure|request failed)|connection (error|reset|terminated|closed|lost)/i;
 const DEADLINE = /time(d )?out|deadline/i;
@@ -67,7 +67,7 @@ export function acceptsSubclass(comparison: Comparison, code: readonly Syntax[])
   return !isNarrowed || testsForNoReply(code).length > 0;
 }
 
-/** The texts of an error by field, and the names of its classes under `class`. */
+/** Maps an error's fields, such as `code` and `cause.code`, to their strings. The key `class` has the names of its class and superclasses. */
 export type ErrorTexts = ReadonlyMap<string, readonly string[]>;
 
 function fieldOf(value: unknown, key: string): unknown {

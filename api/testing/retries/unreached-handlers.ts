@@ -30,7 +30,7 @@ import {
 } from "./real-errors.ts";
 import { retryOf } from "./retry-chains.ts";
 
-/** A lost call without its error and its unformatted stack trace, which would keep the whole run in memory. */
+/** A call that has timed out. Its error and its stack trace are kept as text, because the objects would keep the whole run in memory. */
 interface Loss extends Omit<LostCall, "error"> {
   readonly texts: ErrorTexts;
   readonly isRetried: boolean;

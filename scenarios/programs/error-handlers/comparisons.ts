@@ -57,6 +57,8 @@ function constantsOf(given: Syntax, files: SourceFiles, depth = 0): Constant[] {
     return /^[A-Z_]+$/.test(nameOf(given.node) ?? "") ? [{ word: nameOf(given.node)! }] : [];
   const { node } = syntax;
   if (node.type === "StringLiteral") return [{ word: node.value }];
+  if (node.type === "TemplateLiteral" && node.expressions.length === 0)
+    return [{ word: node.quasis[0]!.value.raw }];
   if (node.type === "RegExpLiteral") return [{ word: textOf(syntax), isPattern: true }];
   if (node.type === "ObjectExpression")
     return node.properties.flatMap((each) => ("key" in each ? { word: nameOf(each.key) ?? "" } : []));
@@ -66,10 +68,33 @@ function constantsOf(given: Syntax, files: SourceFiles, depth = 0): Constant[] {
   return isCollection ? childrenOf(syntax).flatMap((each) => constantsOf(each, files, depth + 1)) : [];
 }
 
+/** Does the work of `fieldsOf` for a variable from a pattern, as in `const { code } = error.cause`. */
+function destructuredFieldOf(variable: Syntax): string[] | undefined {
+  let scope = variable;
+  while (scope.parent !== undefined && !isFunction(scope.node)) scope = scope.parent;
+  const property = contentsOf(scope).find(
+    ({ node, parent }) =>
+      node.type === "ObjectProperty" &&
+      parent!.node.type === "ObjectPattern" &&
+      nameOf(node.value) === nameOf(variable.node),
+  );
+  if (property?.node.type !== "ObjectProperty") return [];
+  const key = nameOf(property.node.key) ?? "";
+  // A helper such as p-retry passes the whole error as `{ error }`.
+  if (/^(error|reason|cause)$/.test(key)) return [];
+  if (key.match(FIELD) === null) return undefined;
+  const holder = property.parent!.parent!;
+  const isOfCause =
+    holder.node.type === "VariableDeclarator"
+      ? /=.*\bcause\b/s.test(textOf(holder))
+      : holder.node.type === "ObjectProperty" && nameOf(holder.node.key) === "cause";
+  return [`${isOfCause ? "cause." : ""}${key}`];
+}
+
 /** Returns the error's fields that an expression reads, or undefined if it reads another field, such as an order's `status`. */
 function fieldsOf(subject: Syntax, files: SourceFiles): string[] | undefined {
   const value = withoutTypes(subject.node).type === "Identifier" ? files.initialValueOf(subject) : subject;
-  if (value === undefined) return [];
+  if (value === undefined) return destructuredFieldOf(subject);
   const fields = [...textOf(value).matchAll(FIELD)].map(([, cause, name]) =>
     cause ? `cause.${name}` : name!,
   );

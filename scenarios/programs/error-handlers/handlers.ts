@@ -39,7 +39,16 @@ function startOfChain(syntax: Syntax): Syntax {
   return startOfChain(childOf(callee, node.callee.object));
 }
 
-/** Returns a node and those around it, up to its function. It continues at the call that takes that function as a callback, if any. */
+/** If a node declares a variable for a promise, returns the first later use of that variable in its block. */
+function laterUseOf({ node, parent }: Syntax): Syntax | undefined {
+  if (node.type !== "VariableDeclarator" || parent?.parent?.node.type !== "BlockStatement") return undefined;
+  return contentsOf(parent.parent).find(
+    (each) =>
+      each.node.type === "Identifier" && each.node.name === nameOf(node.id) && each.node.start! > node.end!,
+  );
+}
+
+/** Returns a node and those around it, up to its function. It continues at a call that takes that function, or at the use of a stored promise. */
 function surroundingsOf(start: Syntax): Syntax[] {
   const found = [start];
   let hasLeftFunction = false;
@@ -49,6 +58,9 @@ function surroundingsOf(start: Syntax): Syntax[] {
     // In `checkEveryFault({ pay: workflow(callback) }, ...)`, the code outside the object is the test's.
     if (hasLeftFunction && parent.node.type === "ObjectProperty") break;
     found.push(parent);
+    const isPromise = !hasLeftFunction && !found.some((each) => each.node.type === "AwaitExpression");
+    const awaited = isPromise ? laterUseOf(parent) : undefined;
+    if (awaited !== undefined) return [...found, ...surroundingsOf(awaited)];
   }
   return found;
 }
@@ -95,7 +107,10 @@ function nameOfFunction({ node, parent }: Syntax): string | undefined {
  * failed call, and `outer` are those of them that also contain the handler.
  */
 function mayRepeat(code: Syntax, around: readonly Syntax[], outer: readonly Syntax[]): boolean {
-  if (outer.some(({ node }) => /^(For|While|DoWhile)Statement$/.test(node.type))) return true;
+  // A `for ... of` usually visits items. It makes attempts, for example one for each delay, if the first success returns.
+  const returns = around.some(({ node }) => node.type === "ReturnStatement");
+  const loop = returns ? /^(For|ForOf|While|DoWhile)Statement$/ : /^(For|While|DoWhile)Statement$/;
+  if (outer.some(({ node }) => loop.test(node.type))) return true;
   const calleeOf = (each: Syntax): string[] =>
     isCall(each.node) ? [textOf(childOf(each, each.node.callee))] : [];
   const own = nameOfFunction(outer.at(-1)!);

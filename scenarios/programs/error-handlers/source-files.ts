@@ -77,7 +77,7 @@ function parseFile(path: string): Syntax | undefined {
       sourceType: "unambiguous",
       errorRecovery: true,
       attachComment: false,
-      // JSX conflicts with the assertion `<Type>value`.
+      // A `.ts` file has no JSX, whose syntax conflicts with the type assertion `<Type>value`.
       plugins: /\.[cm]?ts$/.test(path)
         ? ["typescript", "decorators-legacy"]
         : ["typescript", "decorators-legacy", "jsx"],

@@ -43,7 +43,7 @@ export interface LostCall extends Pick<Timeout, "method" | "service" | "site"> {
   readonly hasDeadline: boolean;
 }
 
-/** V8 appends the callers that await a function only below the 50 or so frames of the simulator. */
+/** V8 lists the functions that await a caller after all synchronous frames, and about 50 of those belong to the simulator. */
 const FRAMES_WITH_CALLERS = 120;
 
 export const isCalledByLibrary = (site: Site): boolean => !isOfUser(outsideFilesOf(site)[0] ?? "node:");

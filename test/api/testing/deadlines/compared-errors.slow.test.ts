@@ -37,6 +37,7 @@ const LOST_REPLIES = [
   { code: "ECONNRESET", message: "socket hang up" },
   { code: "ECONNABORTED" },
   { code: "P1017" },
+  { code: "ESOCKET" },
   { code: "ETIMEDOUT" },
   { name: "TimeoutError" },
   { type: "StripeConnectionError" },
@@ -44,7 +45,7 @@ const LOST_REPLIES = [
   { message: "fetch failed", cause: { code: "ETIMEDOUT" } },
 ];
 const WORDS = {
-  code: ["ECONNRESET", "ECONNABORTED", "P1017", "ETIMEDOUT", "ECONNREFUSED", "23505"],
+  code: ["ECONNRESET", "ECONNABORTED", "P1017", "ESOCKET", "ETIMEDOUT", "ECONNREFUSED", "23505"],
   "cause?.code": ["UND_ERR_SOCKET", "ETIMEDOUT", "ENOTFOUND"],
   name: ["TimeoutError", "ValidationError", "LockTimeoutError"],
   type: ["StripeConnectionError", "StripeCardError"],
@@ -77,6 +78,12 @@ const FORMS = {
   fallthrough: (subject, words) => [
     `(() => { switch (${subject}) { ${words.map((each) => `case "${each}":`).join(" ")} default: return false; } })()`,
   ],
+  template: (subject, words) => [words.map((each) => `${subject} === \`${each}\``).join(" || ")],
+  destructured(subject, words) {
+    const [, object, field] = /^(.*?)\??\.(\w+)$/.exec(subject);
+    const test = words.map((each) => `found === "${each}"`).join(" || ");
+    return [`(() => { const { ${field}: found } = ${object} ?? {}; return ${test}; })()`];
+  },
   variable: (subject, words) => [
     `(() => { const found = ${subject}; return ${words.map((each) => `found === "${each}"`).join(" || ")}; })()`,
   ],
@@ -124,6 +131,8 @@ const SINGLE_ATTEMPTS = {
     `class Lost extends Error {}
     const attempt = () => send().catch((error) => { if (${test}) throw new Lost(); throw error; });
     for (let left = 2; left--; ) try { return await attempt(); } catch (error) { if (!(error instanceof Lost)) break; react(); }`,
+  stored: (test) =>
+    `const reply = send();\ntry { await reply; } catch (error) { if (${test}) await react(); }`,
   replaced: (test) =>
     `try { await send().catch(() => { throw new Error("other"); }); } catch (error) { if (${test}) await react(); }`,
   logging: (test) => `try { await send(); } catch (error) { if (${test}) error.isLost = true; }`,
@@ -142,6 +151,8 @@ const RETRIES = {
   recursive: (test) =>
     `const attempt = async (left) => { try { await send(); } catch (error) { if (left && (${test})) return react(), attempt(0); } };
     await attempt(1);`,
+  delays: (test) =>
+    `for (const delay of [1, 2]) try { return await send(); } catch (error) { if (!(${test})) throw error; react(delay); }`,
   wrapped: (test) =>
     `const attempt = () => send().catch((cause) => { throw Object.assign(new Error(cause.message), cause); });
     let left = 2;
