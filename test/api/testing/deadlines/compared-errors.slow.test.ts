@@ -436,3 +436,12 @@ test("a spy on the file system neither sees the search nor hides its warning", a
     syncBuiltinESMExports();
   }
 });
+
+test("the code of a destructured cause is not the timeout's own", async () => {
+  const api = external("api", createApi);
+  function handle(error) {
+    const { code } = error.cause ?? {};
+    return code === "ETIMEDOUT" && compensate();
+  }
+  expect(await warningsOf(() => api.send().catch(handle))).toHaveLength(1);
+});
