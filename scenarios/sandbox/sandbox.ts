@@ -19,7 +19,7 @@ import { type AnyFunction, type Builtin, Patches } from "./patches.ts";
 import { simulateTimers, TIMER_NAMES } from "./simulated-timers.ts";
 import { CRYPTO_NAMES, simulateClocks, simulateRandomness } from "./simulated-values.ts";
 import { simulateCompression } from "./thread-pool/compression.ts";
-import { DERIVATION_NAMES, simulateCrypto } from "./thread-pool/crypto.ts";
+import { simulateCrypto, THREAD_POOL_NAMES } from "./thread-pool/crypto.ts";
 import { runLingering } from "./timer-callback.ts";
 
 const BUILTINS: readonly Builtin[] = [
@@ -44,7 +44,7 @@ export function inSandbox<Value>(code: () => Value): Promise<Value> {
       simulateRandomness(patches);
       simulateCrypto(patches);
       simulateCompression(patches);
-      patches.syncImports(BUILTINS, [...TIMER_NAMES, ...CRYPTO_NAMES, ...DERIVATION_NAMES]);
+      patches.syncImports(BUILTINS, [...TIMER_NAMES, ...CRYPTO_NAMES, ...THREAD_POOL_NAMES]);
       const flushConsole = deferConsole(patches);
       stopWatching = watchForMistakes(patches);
       useSandbox({

@@ -4,7 +4,7 @@ import nodeCrypto from "node:crypto";
 import { runningScope, type Scope } from "../../models/async/scope.ts";
 import { captureSite } from "../../models/system/user-code/source-line.ts";
 import { MILLISECOND, SECOND } from "../../sim/units.ts";
-import type { Patches } from "./patches.ts";
+import type { AnyFunction, Patches } from "./patches.ts";
 
 /** The date at virtual time 0. */
 const EPOCH_MILLIS = Date.UTC(2025, 0, 1);
@@ -117,7 +117,31 @@ function timedUuidOf(scope: Scope): string {
   return `${time.slice(0, 8)}-${time.slice(8)}-7${uuidOf(scope).slice(15)}`;
 }
 
-export const CRYPTO_NAMES: readonly string[] = ["randomUUID", "randomUUIDv7", "randomBytes", "randomInt"];
+const { randomFill, randomFillSync } = process.getBuiltinModule("node:crypto");
+
+function fillWithCallback(scope: Scope, given: Parameters<AnyFunction>, real: AnyFunction): unknown {
+  const callback = given.at(-1);
+  if (typeof callback !== "function") return real(...given);
+  const [buffer, offset = 0, size] = given.slice(0, -1);
+  // This call only validates the arguments.
+  randomFillSync(buffer, offset, size);
+  const view = ArrayBuffer.isView(buffer) ? buffer : new Uint8Array(buffer);
+  const unit: number = buffer.BYTES_PER_ELEMENT ?? 1;
+  const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
+  fill(scope, bytes.subarray(offset * unit, size === undefined ? undefined : (offset + size) * unit));
+  return process.nextTick(() => {
+    scope.hasThreadPoolResult = true;
+    callback(null, buffer);
+  });
+}
+
+export const CRYPTO_NAMES: readonly string[] = [
+  "randomUUID",
+  "randomUUIDv7",
+  "randomBytes",
+  "randomFill",
+  "randomInt",
+];
 
 export function simulateRandomness(patches: Patches): void {
   patches.simulate(Math, "random", ({ random }) => random.uniform());
@@ -130,6 +154,7 @@ export function simulateRandomness(patches: Patches): void {
     const bytes = fill(scope, Buffer.alloc(size));
     return callback === undefined ? bytes : scope.post(() => callback(null, bytes));
   });
+  patches.simulateUnlessMocked(nodeCrypto, "randomFill", randomFill, fillWithCallback);
   patches.simulate(nodeCrypto, "randomInt", (scope, given) => {
     const [max, min = 0] = given.filter((each) => typeof each === "number").reverse() as [number, number?];
     const value = min + Math.floor(scope.random.uniform() * (max - min));

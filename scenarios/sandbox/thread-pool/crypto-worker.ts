@@ -1,13 +1,15 @@
 /**
  * Calls `crypto.subtle` synchronously. Its promises settle only when the real event loop runs, which it cannot do during a run. A
- * worker thread has its own event loop, so it makes the call while this thread blocks.
+ * worker thread has its own event loop, so it makes the call while this thread blocks. It also remembers random results.
  */
 
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { runningScope, switchScope } from "../../../models/async/scope.ts";
+import type { Outcome } from "../../../models/system/operations/trace.ts";
 import { captureSite } from "../../../models/system/user-code/source-line.ts";
 
 export interface CryptoCall {
+  readonly owner: "subtle" | "module";
   readonly method: string;
   readonly given: readonly unknown[];
   /** Set if the result is random. Calls with the same token and the same arguments get the same result. */
@@ -28,7 +30,8 @@ const START_MILLIS_MAX = 60_000;
 
 /** The worker's program. The worker gets its source text, so it must not use this module's imports or variables. */
 function serve(): void {
-  const { hash, KeyObject } = process.getBuiltinModule("node:crypto");
+  const module = process.getBuiltinModule("node:crypto");
+  const { hash, KeyObject } = module;
   const { inspect } = process.getBuiltinModule("node:util");
   const { port, isReady }: Channel = process.getBuiltinModule("node:worker_threads").workerData;
   const randomResultsMax = 10_000;
@@ -36,6 +39,9 @@ function serve(): void {
 
   function contentOf(value: unknown): unknown {
     if (value instanceof CryptoKey) return [value, KeyObject.from(value).export({ format: "jwk" })];
+    if (value instanceof KeyObject) return value.export({ format: "jwk" });
+    // The options of `sign` contain the key.
+    if (value?.constructor === Object) return Object.entries(value).map((entry) => entry.map(contentOf));
     // A message can be large, and `inspect` takes far longer for each byte than a hash does.
     const bytes = value instanceof ArrayBuffer ? new Uint8Array(value) : value;
     return ArrayBuffer.isView(bytes) ? hash("sha256", bytes as Uint8Array) : value;
@@ -47,8 +53,8 @@ function serve(): void {
   }
 
   async function resultOf(call: CryptoCall): Promise<unknown> {
-    const compute = (): Promise<unknown> =>
-      Reflect.get(crypto.subtle, call.method).apply(crypto.subtle, call.given);
+    const owner = call.owner === "subtle" ? crypto.subtle : module;
+    const compute = async (): Promise<unknown> => Reflect.get(owner, call.method).apply(owner, call.given);
     // Node.js cannot export every key. A call with such a key gets a new result each time.
     const fingerprint =
       call.token === undefined ? undefined : await Promise.try(fingerprintOf, call).catch(() => undefined);
@@ -103,7 +109,7 @@ function startOutsideScope(): Channel {
   } catch (error) {
     // A test that tolerates failed calls would hide an ordinary error.
     scope.misuse(
-      `calls crypto.subtle, for which bokisim cannot start a worker thread: ${error}`,
+      `uses cryptography, for which bokisim cannot start a worker thread: ${error}`,
       captureSite(),
     );
     throw error;
@@ -113,7 +119,7 @@ function startOutsideScope(): Channel {
 }
 
 /** Returns undefined if an argument cannot be copied to another thread. */
-export function callInWorker(call: CryptoCall): Reply | undefined {
+export function callInWorker(call: CryptoCall): Outcome | undefined {
   const { port, isReady } = (channel ??= startOutsideScope());
   Atomics.store(isReady, 0, 0);
   try {
@@ -122,5 +128,12 @@ export function callInWorker(call: CryptoCall): Reply | undefined {
     return undefined;
   }
   while (Atomics.load(isReady, 0) === 0) Atomics.wait(isReady, 0, 0);
-  return receiveMessageOnPort(port)!.message;
+  const reply: Reply = receiveMessageOnPort(port)!.message;
+  if ("value" in reply) return reply;
+  const { error, code, cause } = reply;
+  if (typeof code === "string") Object.assign(error, { code });
+  if (cause !== undefined)
+    Object.defineProperty(error, "cause", { value: cause, writable: true, configurable: true });
+  Error.captureStackTrace(error);
+  return { error };
 }

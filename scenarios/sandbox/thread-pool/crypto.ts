@@ -1,16 +1,20 @@
 /** Lets simulated code await cryptography, which Node.js runs in its thread pool. The results are real, and take no simulated time. */
 
-import { promisify, types } from "node:util";
+import { types } from "node:util";
 import type { Scope } from "../../../models/async/scope.ts";
 import { captureSite, placesOfUser } from "../../../models/system/user-code/source-line.ts";
 import type { AnyFunction, Patches } from "../patches.ts";
 import { callInWorker } from "./crypto-worker.ts";
+import { hookPromisify } from "./saved-promisify.ts";
 
 /** Unlike an import, this gives Node's own module even if a test runner has mocked it. */
 const nodeCrypto = process.getBuiltinModule("node:crypto");
 
-/** Each of these takes a callback, and has a synchronous counterpart. */
-export const DERIVATION_NAMES: readonly string[] = ["pbkdf2", "scrypt", "hkdf", "argon2"];
+/** These functions use the thread pool if they get a callback. Each also has a synchronous form. */
+export const THREAD_POOL_NAMES: readonly string[] = [
+  ...["pbkdf2", "scrypt", "hkdf", "argon2", "sign", "verify", "encapsulate", "decapsulate", "diffieHellman"],
+  ...["generateKey", "generateKeyPair", "generatePrime", "checkPrime"],
+];
 
 /** These members of `crypto.subtle` do not use the thread pool. */
 const IMMEDIATE = ["constructor", "importKey", "exportKey", "getPublicKey"];
@@ -21,35 +25,14 @@ const subtle: object = Object.getPrototypeOf(nodeCrypto.webcrypto.subtle);
 const originalsOf = (owner: object, names: readonly string[]): ReadonlyMap<string, unknown> =>
   new Map(names.flatMap((name) => (name in owner ? [[name, Reflect.get(owner, name)]] : [])));
 
-const DERIVATIONS = originalsOf(nodeCrypto, DERIVATION_NAMES);
+const FUNCTIONS = originalsOf(nodeCrypto, THREAD_POOL_NAMES);
 const METHODS = originalsOf(
   subtle,
   Object.getOwnPropertyNames(subtle).filter((name) => !IMMEDIATE.includes(name)),
 );
 
-/**
- * A module often saves `promisify(scrypt)` when it loads, which is before a run can replace `scrypt`. This hook makes the saved function
- * use that replacement whenever there is one. A spy that copies the hook gets none, so that `promisify` still calls the spy.
- */
-function hookPromisify(name: string, original: AnyFunction): void {
-  if (promisify.custom in original || !Object.isExtensible(original)) return;
-  function current(...given: unknown[]): unknown {
-    const member: AnyFunction = Reflect.get(nodeCrypto, name);
-    return (Object.getPrototypeOf(member) === original ? member : original)(...given);
-  }
-  Object.defineProperties(current, { name: { value: name }, length: { value: original.length } });
-  Object.defineProperty(original, promisify.custom, {
-    configurable: true,
-    get() {
-      return this === original ? promisify(current) : undefined;
-    },
-    set(value) {
-      Object.defineProperty(this, promisify.custom, { value, writable: true, configurable: true });
-    },
-  });
-}
-
-for (const [name, original] of DERIVATIONS) hookPromisify(name, original as AnyFunction);
+for (const name of [...FUNCTIONS.keys(), "randomBytes", "randomInt", "randomFill"])
+  hookPromisify(nodeCrypto, name);
 
 /** The algorithms whose signatures or ciphertexts differ from one call to the next. */
 const RANDOMISED = /^(ECDSA|RSA-PSS|RSA-OAEP|ML-DSA)/;
@@ -62,7 +45,7 @@ const FRAMES = 50;
  * result for it. A test may still hold a key of an earlier run, so the token of a new key also names the lines that have requested it.
  */
 function tokenOf({ random }: Scope, method: string, given: readonly unknown[]): string | undefined {
-  if (/^(generateKey|encapsulate)/.test(method))
+  if (/^(generate|encapsulate)/.test(method))
     return [random.uniform(), ...placesOfUser(captureSite(FRAMES))].join();
   const isRandomised = given.some((each) => types.isCryptoKey(each) && RANDOMISED.test(each.algorithm.name));
   return isRandomised && /^(sign|encrypt|wrapKey)$/.test(method) ? String(random.uniform()) : undefined;
@@ -82,29 +65,40 @@ function withOwnFields(value: unknown): unknown {
 
 function callSubtle(scope: Scope, method: string, given: unknown[], real: AnyFunction): unknown {
   queueMicrotask(() => (scope.hasThreadPoolResult = true));
-  const reply = callInWorker({
-    method,
-    given: given.map(withOwnFields),
-    token: tokenOf(scope, method, given),
-  });
+  const token = tokenOf(scope, method, given);
+  const outcome = callInWorker({ owner: "subtle", method, given: given.map(withOwnFields), token });
   // Node.js rejects most arguments that cannot be copied before it uses the thread pool.
-  if (reply === undefined) return real(...given);
-  if ("value" in reply) return Promise.resolve(reply.value);
-  const { error, code, cause } = reply;
-  if (typeof code === "string") Object.assign(error, { code });
-  if (cause !== undefined)
-    Object.defineProperty(error, "cause", { value: cause, writable: true, configurable: true });
-  Error.captureStackTrace(error);
-  return Promise.reject(error);
+  if (outcome === undefined) return real(...given);
+  return "value" in outcome ? Promise.resolve(outcome.value) : Promise.reject(outcome.error);
 }
 
-function derive(scope: Scope, name: string, given: unknown[], real: AnyFunction): unknown {
+/** A `Buffer` crosses threads as a `Uint8Array`, also in a field of a result such as a pair of keys. */
+function withBuffers(value: unknown): unknown {
+  if (types.isUint8Array(value)) return Buffer.from(value);
+  if (Object.prototype.toString.call(value) !== "[object Object]") return value;
+  return Object.fromEntries(Object.entries(value as object).map(([name, each]) => [name, withBuffers(each)]));
+}
+
+/** Calls the synchronous form of a function of `node:crypto`. The worker makes a call whose result is random, because it remembers those. */
+function resultOf(scope: Scope, name: string, given: unknown[]): unknown {
+  const method = `${name}Sync` in nodeCrypto ? `${name}Sync` : name;
+  const token = name === "sign" ? String(scope.random.uniform()) : tokenOf(scope, name, given);
+  const outcome =
+    token === undefined
+      ? undefined
+      : callInWorker({ owner: "module", method, given: given.map(withOwnFields), token });
+  if (outcome === undefined) return Reflect.get(nodeCrypto, method)(...given);
+  if ("error" in outcome) throw outcome.error;
+  return withBuffers(outcome.value);
+}
+
+function callWithCallback(scope: Scope, name: string, given: unknown[], real: AnyFunction): unknown {
   const callback = given.at(-1);
   if (typeof callback !== "function") return real(...given);
-  const key: unknown = Reflect.get(nodeCrypto, `${name}Sync`)(...given.slice(0, -1));
+  const result = resultOf(scope, name, given.slice(0, -1));
   return process.nextTick(() => {
     scope.hasThreadPoolResult = true;
-    callback(null, key);
+    callback(null, ...(name === "generateKeyPair" ? Object.values(result as object) : [result]));
   });
 }
 
@@ -113,8 +107,8 @@ export function simulateCrypto(patches: Patches): void {
     patches.simulateUnlessMocked(subtle, name, original, (scope, given, real) =>
       callSubtle(scope, name, given, real),
     );
-  for (const [name, original] of DERIVATIONS)
+  for (const [name, original] of FUNCTIONS)
     patches.simulateUnlessMocked(nodeCrypto, name, original, (scope, given, real) =>
-      derive(scope, name, given, real),
+      callWithCallback(scope, name, given, real),
     );
 }

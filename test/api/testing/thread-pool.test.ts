@@ -25,6 +25,20 @@ const hex = (bytes) => Buffer.from(bytes).toString("hex");
 
 const [savedScrypt, savedPbkdf2] = [promisify(scrypt), promisify(pbkdf2)];
 
+const saved = Object.fromEntries(
+  "sign verify encapsulate decapsulate diffieHellman generateKey generateKeyPair generatePrime checkPrime randomBytes randomFill randomInt"
+    .split(" ")
+    .map((name) => [name, promisify(nodeCrypto[name])]),
+);
+const EDWARDS = nodeCrypto.generateKeyPairSync("ed25519");
+const ELLIPTIC = nodeCrypto.generateKeyPairSync("ec", { namedCurve: "P-256" });
+const DER = {
+  publicKeyEncoding: { type: "spki", format: "der" },
+  privateKeyEncoding: { type: "pkcs8", format: "pem" },
+};
+/** Describes a random value by its class and its length. */
+const shapeOf = (value) => `${value.constructor.name} ${value.byteLength ?? value.length ?? value.type}`;
+
 const SAVED = [
   "gzip",
   "gunzip",
@@ -103,6 +117,44 @@ const STEPS = {
       memory: 64,
       passes: 2,
     }),
+  "sign with a callback": async (data) =>
+    (await saved.sign(null, data, EDWARDS.privateKey)).toString("base64"),
+  "sign with a public key": (data) => promisify(nodeCrypto.sign)(null, data, EDWARDS.publicKey),
+  "sign without a callback": (data) => nodeCrypto.sign(null, data, EDWARDS.privateKey),
+  async "verify with a callback"(data) {
+    const options = (key) => ({ key, dsaEncoding: "ieee-p1363" });
+    const signature = await saved.sign("sha256", data, options(ELLIPTIC.privateKey));
+    const verify = (signed) => saved.verify("sha256", signed, options(ELLIPTIC.publicKey), signature);
+    return [shapeOf(signature), await verify(data), await verify(KEY)].join();
+  },
+  "an encoded key pair": async () =>
+    Object.entries(await saved.generateKeyPair("ed25519", DER))
+      .map(([name, key]) => name + shapeOf(key))
+      .join(),
+  "a key pair for a callback": () =>
+    new Promise((resolve) =>
+      nodeCrypto.generateKeyPair("x25519", (error, ...keys) => resolve([error, ...keys.map(shapeOf)].join())),
+    ),
+  "a key pair of an unknown type": () => saved.generateKeyPair("none"),
+  "a secret key": async () => shapeOf((await saved.generateKey("aes", { length: 128 })).export()),
+  "a prime": async () =>
+    [
+      await saved.checkPrime(await saved.generatePrime(16, { bigint: true })),
+      await saved.checkPrime(4n),
+    ].join(),
+  diffieHellman: () => saved.diffieHellman(ELLIPTIC),
+  async "an encapsulated key"() {
+    const { publicKey, privateKey } = await saved.generateKeyPair("ml-kem-512");
+    const { sharedKey, ciphertext } = await saved.encapsulate(publicKey);
+    return String(sharedKey.equals(await saved.decapsulate(privateKey, ciphertext)));
+  },
+  "saved random values": async () =>
+    [shapeOf(await saved.randomBytes(9)), await saved.randomInt(3, 4)].join(),
+  async "a partly filled array"(data) {
+    const array = new Uint32Array(new ArrayBuffer(32), 4, 6);
+    await saved.randomFill(array, data.length % 8, ...(data.length % 3 ? [2] : []));
+    return new Uint32Array(array.buffer).map(Boolean).join();
+  },
   "a stream of gzip": (data) => piped(data, zlib.createGzip({ chunkSize: 64 })),
   "a stream of gunzip": (data) => piped(data, zlib.createGunzip({ chunkSize: 1024 })),
   "a round trip of Brotli": (data) => piped(data, zlib.createBrotliCompress(), zlib.createBrotliDecompress()),
@@ -172,6 +224,11 @@ const RANDOM = {
   "a new key": async () => async () =>
     subtle.exportKey("raw", await subtle.generateKey(HMAC, true, ["sign"])),
   ECDSA: () => signer(CURVE),
+  "sign with a callback": async () => () => saved.sign("sha256", KEY, { key: ELLIPTIC.privateKey }),
+  generateKeyPair: async () => async () => (await saved.generateKeyPair("ed25519", DER)).publicKey,
+  generatePrime: async () => () => saved.generatePrime(64),
+  randomBytes: async () => () => saved.randomBytes(16),
+  randomFill: async () => () => saved.randomFill(new ArrayBuffer(16)),
   "RSA-PSS": () => signer({ ...RSA, name: "RSA-PSS" }),
   async "RSA-OAEP"() {
     const { publicKey } = await subtle.generateKey({ ...RSA, name: "RSA-OAEP" }, false, [
@@ -203,6 +260,16 @@ test("runs with the same seed get valid signatures for other keys and other mess
       const f = async () => hex(await subtle.sign(CURVE, privateKey, message));
       const signature = Buffer.from(await runOnce({ f }, (cluster) => cluster.call("f")), "hex");
       expect(await subtle.verify(CURVE, publicKey, signature, message)).toBe(true);
+    }
+});
+
+test("runs with the same seed get valid signatures from sign for other keys", async () => {
+  for (const wrap of [(key) => key, (key) => ({ key })])
+    for (const _ of [1, 2]) {
+      const { privateKey, publicKey } = nodeCrypto.generateKeyPairSync("ec", { namedCurve: "P-256" });
+      const f = async () => hex(await saved.sign("sha256", KEY, wrap(privateKey)));
+      const signature = Buffer.from(await runOnce({ f }, (cluster) => cluster.call("f")), "hex");
+      expect(nodeCrypto.verify("sha256", KEY, publicKey, signature)).toBe(true);
     }
 });
 
