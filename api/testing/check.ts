@@ -1,5 +1,6 @@
 /** `runOnce` and `checkEveryFault`: choose the runs of a test, and shrink the first that fails. */
 
+import { captureSite } from "../../models/system/user-code/source-line.ts";
 import { deploymentOf, methodOf, type TestDeployment } from "./deployment.ts";
 import { expectingAwait, reportDoubt, reportWarning } from "./doubts.ts";
 import { differenceOf, failureOf, replayOf } from "./failure.ts";
@@ -68,6 +69,7 @@ export function checkEveryFault<Functions extends TestFunctions>(
 }
 
 async function search(deployment: TestDeployment, body: Body, options: SearchOptions): Promise<Coverage> {
+  const site = captureSite();
   const baseline = await firstRun(deployment, body);
   const space = faultSpaceOf(baseline, deployment, options);
   const { singles, requests } = space;
@@ -114,7 +116,7 @@ async function search(deployment: TestDeployment, body: Body, options: SearchOpt
     );
 
   const hasSeveralCalls = new Set(operations.map(({ method, call }) => `${method} ${call}`)).size > 1;
-  const errorHandling = new ErrorHandling(space.hasOutages);
+  const errorHandling = new ErrorHandling(space.hasOutages, site);
   // Like an outage, the `TypeError` of `fetch` is opt-in.
   const fetchRetries = space.hasOutages ? new FetchRetries() : undefined;
   function noteErrors(result: Run): void {

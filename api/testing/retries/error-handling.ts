@@ -3,6 +3,7 @@
  * search passes without running that code. This module only warns, because the real form would be a new fault for a released test.
  */
 
+import type { Site } from "../../../models/system/user-code/source-line.ts";
 import { storedIn } from "../fakes/shapes.ts";
 import type { ClientKind } from "../fakes/timeouts/client-kinds.ts";
 import type { ClassTest, Timeout } from "../fakes/timeouts/expected-errors.ts";
@@ -50,13 +51,14 @@ export class ErrorHandling {
   /** The first timeout that code has tested for an error of axios, whatever its client is. */
   private testedForAxios: Timeout | undefined;
   private hasConverted = false;
-  private readonly handlers = new UnreachedHandlers();
+  private readonly handlers: UnreachedHandlers;
   /** The services that have got a warning. */
   private readonly warned = new Set<string>();
   private readonly repeatsFetch: boolean;
 
   /** `repeatsFetch` is whether `FetchRetries` will run the code for the `TypeError` of `fetch`. */
-  constructor(repeatsFetch: boolean) {
+  constructor(repeatsFetch: boolean, test: Site) {
+    this.handlers = new UnreachedHandlers(test);
     this.repeatsFetch = repeatsFetch;
   }
 

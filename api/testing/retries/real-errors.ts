@@ -2,7 +2,7 @@
 
 import { testsForNoReply } from "../../../scenarios/programs/error-handlers/branches.ts";
 import type { Comparison } from "../../../scenarios/programs/error-handlers/comparisons.ts";
-import { type Syntax, textOf } from "../../../scenarios/programs/error-handlers/source-files.ts";
+import { type Syntax, textOf } from "../../../scenarios/programs/error-handlers/syntax.ts";
 import { isObject } from "../fakes/shapes.ts";
 import { suggestsLostReply } from "../fakes/timeouts/client-kinds.ts";
 

@@ -4,8 +4,10 @@
  */
 
 import { type IssuedRequest, isSamePoint } from "../../../models/system/operations/faults.ts";
+import type { Site } from "../../../models/system/user-code/source-line.ts";
 import {
   canReplace,
+  isOutweighed,
   mayRequest,
   onlyThrows,
   testsForNoReply,
@@ -16,7 +18,8 @@ import {
   comparisonsIn,
 } from "../../../scenarios/programs/error-handlers/comparisons.ts";
 import { type Handler, handlersOf } from "../../../scenarios/programs/error-handlers/handlers.ts";
-import { SourceFiles, type Syntax } from "../../../scenarios/programs/error-handlers/source-files.ts";
+import { SourceFiles } from "../../../scenarios/programs/error-handlers/source-files.ts";
+import type { Syntax } from "../../../scenarios/programs/error-handlers/syntax.ts";
 import { isCalledByLibrary, type LostCall } from "../fakes/timeouts/expected-errors.ts";
 import type { Run } from "../run.ts";
 import {
@@ -36,9 +39,22 @@ interface Loss extends Omit<LostCall, "error"> {
   readonly isRetried: boolean;
 }
 
+interface ReadHandler extends Handler {
+  readonly contents: readonly Syntax[];
+  /** Identifies the handler together with its comparisons, because a shared helper can get other tests from each caller. */
+  readonly key: string;
+}
+
+function read(handler: Handler): ReadHandler {
+  const contents = codeOf(handler.code, handler.values);
+  const placeOf = ({ file, node }: Syntax): string => `${file.path}:${node.start}`;
+  const tests = comparisonsIn(contents, handler.values).map(({ at, word }) => `${placeOf(at)} ${word}`);
+  return { ...handler, contents, key: [placeOf(handler.code), ...tests].join("\n") };
+}
+
 /** A handler with the losses that it has got. */
 interface UsedHandler {
-  readonly handler: Handler;
+  readonly handler: ReadHandler;
   readonly losses: Loss[];
   /** Whether a caller may retry what the handler throws, as when a client translates errors for a retry loop. */
   hasOuterRetry: boolean;
@@ -64,15 +80,23 @@ function warningOf(wanted: readonly Comparison[], losses: readonly Loss[]): stri
 const isSuspicious = ({ form, site }: Loss, { mayRetry, isWrapped }: Handler): boolean =>
   mayRetry ? form !== "confirmed" : form === "own" && !isWrapped && !isCalledByLibrary(site);
 
+/** Tells whether a node's comparisons match an error. The answer is undefined for a node that compares none of the error's fields. */
+const matcherOf =
+  (comparisons: readonly Comparison[], texts: ErrorTexts) =>
+  (test: object): boolean | undefined => {
+    const own = comparisons.filter(
+      ({ at, fields, kind }) => at.node === test && (fields.length > 0 || kind === "class"),
+    );
+    return own.length === 0 ? undefined : own.some((each) => isSatisfied(each, texts));
+  };
+
 /** Returns a handler's tests for a lost reply that can lead to a request, and the losses of the services that never passed them. */
 function unreachedIn(
   { handler, losses, hasOuterRetry }: UsedHandler,
-  files: SourceFiles,
   matched: ReadonlySet<string>,
 ): { readonly wanted: Comparison[]; readonly missed: Loss[] } {
-  const code =
-    handler.mayRetry || hasOuterRetry || mayRequest(handler.code) ? codeOf(handler.code, files) : [];
-  const comparisons = comparisonsIn(code, files);
+  const code = handler.mayRetry || hasOuterRetry || mayRequest(handler.code) ? handler.contents : [];
+  const comparisons = comparisonsIn(code, handler.values);
   const sought = comparisons.filter(
     (each) => lostRepliesOf(each).length > 0 || (handler.mayRetry && acceptsSubclass(each, code)),
   );
@@ -88,7 +112,10 @@ function unreachedIn(
   ];
   const acceptsAll = testsForNoReply(code).some(isAlternative);
   const hasPassed = ({ isRetried, texts }: Loss): boolean =>
-    isRetried || acceptsAll || accepting.some((each) => isSatisfied(each, texts));
+    isRetried ||
+    acceptsAll ||
+    accepting.some((each) => isSatisfied(each, texts)) ||
+    sought.some(({ at }) => isOutweighed(at, matcherOf(comparisons, texts)));
   const passed = new Set(losses.filter(hasPassed).map(({ service }) => service));
   const hasRun = passed.size > 0 || sought.some(({ kind, word }) => kind === "class" && matched.has(word));
   const missed = losses.filter(
@@ -109,6 +136,12 @@ export class UnreachedHandlers {
   /** The requests of the runs with at most one fault, by their faults. */
   private readonly requests = new Map<string, readonly IssuedRequest[]>();
   private readonly losses: Loss[] = [];
+  private readonly test: Site;
+
+  /** `test` is the stack trace of the call of `checkEveryFault`. */
+  constructor(test: Site) {
+    this.test = test;
+  }
 
   /** Takes each run of the search. A comparison with the run that lacks the last fault shows whether the code has retried. */
   note({ schedule: { faults, hasDelays }, monitor, expectedErrors }: Run): void {
@@ -128,18 +161,20 @@ export class UnreachedHandlers {
   /** Gives at most one warning about each service, and none about those in `warned`. `matched` names the classes that an error has matched. */
   warn(warned: Set<string>, matched: ReadonlySet<string>): void {
     const files = new SourceFiles();
-    const found = new Map<string | undefined, Handler[]>();
-    const byHandler = new Map<object, UsedHandler>();
+    const found = new Map<string | undefined, ReadHandler[]>();
+    const byHandler = new Map<string, UsedHandler>();
     for (const loss of this.losses) {
-      const handlers = found.getOrInsertComputed(loss.site.stack, () => handlersOf(loss.site, files));
+      const handlers = found.getOrInsertComputed(loss.site.stack, () =>
+        handlersOf(loss.site, files, this.test).map(read),
+      );
       for (const [index, handler] of handlers.entries()) {
-        const used = byHandler.getOrInsert(handler.code.node, { handler, losses: [], hasOuterRetry: false });
+        const used = byHandler.getOrInsert(handler.key, { handler, losses: [], hasOuterRetry: false });
         used.losses.push(loss);
         used.hasOuterRetry ||= handlers.slice(index + 1).some(({ mayRetry }) => mayRetry);
       }
     }
     for (const used of byHandler.values()) {
-      const { wanted, missed } = unreachedIn(used, files, matched);
+      const { wanted, missed } = unreachedIn(used, matched);
       const fresh = missed.filter(({ service }) => !warned.has(service));
       if (wanted.length === 0 || fresh.length === 0) continue;
       console.warn(warningOf(wanted, fresh));

@@ -1,21 +1,21 @@
 /** Lists the texts and classes with which a handler compares its error, including those in its helpers and constants. */
 
 import type { Node, SwitchStatement } from "@babel/types";
-import { isCatcher } from "./handlers.ts";
+import { initialValueOf } from "./declarations.ts";
+import { isCatcher, mentions, parametersOf } from "./handlers.ts";
 import {
   childOf,
   childrenOf,
   contentsOf,
-  DEPTH_MAX,
   isCall,
   isFunction,
   isMember,
   nameOf,
-  type SourceFiles,
   type Syntax,
   textOf,
   withoutTypes,
-} from "./source-files.ts";
+} from "./syntax.ts";
+import type { Values } from "./values.ts";
 
 export interface Comparison {
   /** A string, a class's name, or a regular expression with its slashes and flags. */
@@ -28,10 +28,13 @@ export interface Comparison {
 
 type Constant = Pick<Comparison, "word"> & { readonly isPattern?: true };
 
+/** Bounds the nesting of collections, which can be cyclic. */
+const DEPTH_MAX = 8;
+
 const FIELD = /(cause\b[^.|]*\.)?\b(code|errno|name|type|message)\b/g;
 
-/** Returns a handler's nodes and those of the synchronous functions that it uses. Other functions and clauses handle other errors. */
-export function codeOf(handler: Syntax, files: SourceFiles): Syntax[] {
+/** Returns a handler's nodes and those of the functions that it uses. An async function counts only if it gets the error. */
+export function codeOf(handler: Syntax, values: Values): Syntax[] {
   const roots = new Map([[handler.node, handler]]);
   const found: Syntax[] = [];
   // The iterator of a Map also visits the entries that the loop adds.
@@ -41,16 +44,18 @@ export function codeOf(handler: Syntax, files: SourceFiles): Syntax[] {
       const outer = syntax.parent?.node;
       const isUsed =
         outer && ((isCall(outer) && outer.callee === syntax.node) || outer.type === "ObjectProperty");
-      const value = isUsed ? files.valueOf(syntax) : undefined;
+      const value = isUsed ? values.of(syntax) : undefined;
       if (value === undefined || value.node === syntax.node) continue;
-      if (isFunction(value.node) && !value.node.async) roots.set(value.node, value);
+      if (!isFunction(value.node)) continue;
+      const getsError = isCall(outer) && mentions(syntax.parent!, parametersOf(root));
+      if (!value.node.async || getsError) roots.set(value.node, value);
     }
   return found;
 }
 
 /** Returns the strings and patterns of a literal, a collection or a name for one. */
-function constantsOf(given: Syntax, files: SourceFiles, depth = 0): Constant[] {
-  const syntax = files.valueOf(given);
+function constantsOf(given: Syntax, values: Values, depth = 0): Constant[] {
+  const syntax = values.of(given);
   if (depth > DEPTH_MAX) return [];
   // A library's constant, such as `AxiosError.ECONNABORTED`, and a numeric one, such as `DEADLINE_EXCEEDED`, count by their names.
   if (syntax === undefined || syntax.node.type === "NumericLiteral")
@@ -62,10 +67,8 @@ function constantsOf(given: Syntax, files: SourceFiles, depth = 0): Constant[] {
   if (node.type === "RegExpLiteral") return [{ word: textOf(syntax), isPattern: true }];
   if (node.type === "ObjectExpression")
     return node.properties.flatMap((each) => ("key" in each ? { word: nameOf(each.key) ?? "" } : []));
-  const isCollection =
-    /^(ArrayExpression|SpreadElement|NewExpression)$/.test(node.type) ||
-    (node.type === "CallExpression" && nameOf(node.callee) === "freeze");
-  return isCollection ? childrenOf(syntax).flatMap((each) => constantsOf(each, files, depth + 1)) : [];
+  const isCollection = /^(ArrayExpression|SpreadElement|NewExpression)$/.test(node.type);
+  return isCollection ? childrenOf(syntax).flatMap((each) => constantsOf(each, values, depth + 1)) : [];
 }
 
 /** Does the work of `fieldsOf` for a variable from a pattern, as in `const { code } = error.cause`. */
@@ -92,8 +95,8 @@ function destructuredFieldOf(variable: Syntax): string[] | undefined {
 }
 
 /** Returns the error's fields that an expression reads, or undefined if it reads another field, such as an order's `status`. */
-function fieldsOf(subject: Syntax, files: SourceFiles): string[] | undefined {
-  const value = withoutTypes(subject.node).type === "Identifier" ? files.initialValueOf(subject) : subject;
+function fieldsOf(subject: Syntax): string[] | undefined {
+  const value = withoutTypes(subject.node).type === "Identifier" ? initialValueOf(subject) : subject;
   if (value === undefined) return destructuredFieldOf(subject);
   const fields = [...textOf(value).matchAll(FIELD)].map(([, cause, name]) =>
     cause ? `cause.${name}` : name!,
@@ -107,8 +110,24 @@ const distinctCasesOf = ({ cases }: SwitchStatement): Node[] =>
     test && cases.slice(index).find((each) => !each.test || each.consequent.length > 0)?.test ? test : [],
   );
 
+type Operands = readonly [subject: Node | undefined, constant: Node, kind: "equality" | "part"];
+
+/** Returns the comparisons of an object pattern, whose fields are constants or unions of them. */
+const patternsOf = (pattern: Node): Operands[] =>
+  (pattern.type === "ObjectExpression" ? pattern.properties : []).flatMap((each) =>
+    each.type === "ObjectProperty" && readsField(each.key)
+      ? (isCall(each.value) ? each.value.arguments : [each.value]).map(
+          (value): Operands => [
+            each.key,
+            value,
+            isCall(each.value) && nameOf(each.value.callee) !== "union" ? "part" : "equality",
+          ],
+        )
+      : [],
+  );
+
 /** Returns the pairs of a subject and a constant that a node may compare. Either operand can be the constant. */
-function operandsOf(node: Node): (readonly [Node | undefined, Node, "equality" | "part"])[] {
+function operandsOf(node: Node): Operands[] {
   if (node.type === "BinaryExpression" && /^([=!]==?|in)$/.test(node.operator))
     return [
       [node.left, node.right, "equality"],
@@ -119,6 +138,9 @@ function operandsOf(node: Node): (readonly [Node | undefined, Node, "equality" |
   if (isMember(node) && node.computed) return [[node.property, node.object, "equality"]];
   if (node.type === "ObjectProperty" && /retr[yi]/i.test(nameOf(node.key) ?? ""))
     return [[undefined, node.value, "equality"]];
+  // ts-pattern compares the error with an object, as in `with({ code: "EPIPE" }, ...)`.
+  if (isCall(node) && /^(with|isMatching)$/.test(nameOf(node.callee) ?? ""))
+    return node.arguments.flatMap(patternsOf);
   // A predicate such as `hasCode(error, "EPIPE")` compares its first argument with the others.
   if (isCall(node) && /^(is|has|matches)[A-Z]/.test(nameOf(node.callee) ?? "") && node.arguments.length > 1)
     return node.arguments.slice(1).map((each) => [node.arguments[0], each, "part"]);
@@ -132,15 +154,19 @@ function operandsOf(node: Node): (readonly [Node | undefined, Node, "equality" |
   ];
 }
 
-export const comparisonsIn = (code: readonly Syntax[], files: SourceFiles): Comparison[] =>
+const readsField = (node: Node): boolean =>
+  /^(code|errno|name|type|message)$/.test(nameOf(node) ?? "") && withoutTypes(node).type !== "StringLiteral";
+
+export const comparisonsIn = (code: readonly Syntax[], values: Values): Comparison[] =>
   code.flatMap((at): Comparison[] => {
     const { node } = at;
     if (node.type === "BinaryExpression" && node.operator === "instanceof")
       return [{ word: nameOf(node.right) ?? "", kind: "class", fields: [], at }];
     return operandsOf(node).flatMap(([subject, constant, kind]) => {
-      const fields = subject === undefined ? [] : fieldsOf(childOf(at, subject), files);
-      if (fields === undefined) return [];
-      return constantsOf(childOf(at, constant), files).map(({ word, isPattern }) => ({
+      const fields = subject === undefined ? [] : fieldsOf(childOf(at, subject));
+      // A unit test may call a helper with a literal error, whose field then looks like the constant.
+      if (fields === undefined || (subject && fields.length === 0 && readsField(constant))) return [];
+      return constantsOf(childOf(at, constant), values).map(({ word, isPattern }) => ({
         word,
         kind: isPattern ? "pattern" : kind,
         fields,

@@ -2,6 +2,7 @@
 
 import type { Node } from "@babel/types";
 import { positionsOfUser, type Site } from "../../../models/system/user-code/source-line.ts";
+import type { SourceFiles } from "./source-files.ts";
 import {
   childOf,
   contentsOf,
@@ -9,14 +10,17 @@ import {
   isFunction,
   isMember,
   nameOf,
-  type SourceFiles,
+  nameOfFunction,
   type Syntax,
   textOf,
   withoutTypes,
-} from "./source-files.ts";
+} from "./syntax.ts";
+import { Values } from "./values.ts";
 
 export interface Handler {
   readonly code: Syntax;
+  /** Resolves the handler's names for the call that has failed. */
+  readonly values: Values;
   /** Whether the handler repeats the call, or belongs to a loop or a helper that can. */
   readonly mayRetry: boolean;
   /** Whether an inner handler has built another error from the call's own. */
@@ -65,6 +69,14 @@ function surroundingsOf(start: Syntax): Syntax[] {
   return found;
 }
 
+export const parametersOf = ({ node }: Syntax): (Node | null | undefined)[] =>
+  node.type === "CatchClause" ? [node.param] : isFunction(node) ? node.params : [];
+
+export const mentions = (code: Syntax, variables: readonly (Node | null | undefined)[]): boolean =>
+  contentsOf(code).some(
+    ({ node }) => node.type === "Identifier" && variables.map(nameOf).includes(node.name),
+  );
+
 /** Tells whether a handler can throw its error again, can only throw one that it builds from that error, or does neither. */
 function exitOf(code: Syntax): "rethrows" | "wraps" | "ends" {
   const thrown = contentsOf(code).flatMap((each) => {
@@ -75,11 +87,7 @@ function exitOf(code: Syntax): "rethrows" | "wraps" | "ends" {
       : [];
   });
   if (thrown.some(({ node }) => withoutTypes(node).type === "Identifier")) return "rethrows";
-  const error =
-    code.node.type === "CatchClause" ? code.node.param : isFunction(code.node) ? code.node.params[0] : null;
-  const mentionsError = ({ node }: Syntax): boolean =>
-    node.type === "Identifier" && node.name === nameOf(error);
-  return thrown.some((each) => contentsOf(each).some(mentionsError)) ? "wraps" : "ends";
+  return thrown.some((each) => mentions(each, parametersOf(code).slice(0, 1))) ? "wraps" : "ends";
 }
 
 /** Returns the callback for errors, if a node is a call of `catch` or `then`. */
@@ -94,12 +102,6 @@ function catcherOf({ node, parent }: Syntax): Node | null | undefined {
   const outer = parent?.node;
   if (outer?.type === "TryStatement") return outer.block === node ? outer.handler : undefined;
   return isMember(outer) && outer.object === node ? rejectionCallbackOf(parent!.parent?.node) : undefined;
-}
-
-/** Returns the name of a function, of a method, or of the variable or field that holds a function. */
-function nameOfFunction({ node, parent }: Syntax): string | undefined {
-  const [own, holder] = [node, parent?.node] as ({ id?: Node; key?: Node } | undefined)[];
-  return nameOf(own?.id ?? own?.key ?? holder?.id ?? holder?.key);
 }
 
 /**
@@ -121,7 +123,7 @@ function mayRepeat(code: Syntax, around: readonly Syntax[], outer: readonly Synt
 }
 
 /** Returns the arguments that decide whether to repeat an attempt, as in `retry(attempt, options)` or `retry(options).execute(attempt)`. */
-function retryOptionsOf(syntax: Syntax, files: SourceFiles): Syntax[] {
+function retryOptionsOf(syntax: Syntax, values: Values): Syntax[] {
   const argumentsOf = (call: Syntax | undefined): Syntax[] =>
     call !== undefined && isCall(call.node) && RETRY_HELPER.test(nameOf(call.node.callee) ?? "")
       ? call.node.arguments.map((each) => childOf(call, each))
@@ -133,19 +135,26 @@ function retryOptionsOf(syntax: Syntax, files: SourceFiles): Syntax[] {
       : undefined;
   return policy === undefined
     ? argumentsOf(syntax).slice(1)
-    : argumentsOf(files.valueOf(childOf(syntax, policy)));
+    : argumentsOf(values.of(childOf(syntax, policy)));
 }
 
-/** Returns the handlers around the user's frames of a call, innermost first, as far as they pass the error on. */
-export function handlersOf(site: Site, files: SourceFiles): Handler[] {
+/**
+ * Returns the handlers around the user's frames of a call, innermost first, as far as they pass the error on. `test` is the stack trace
+ * of the test, which may have built the objects of that code.
+ */
+export function handlersOf(site: Site, files: SourceFiles, test: Site = {}): Handler[] {
+  const framesOf = (each: Site): Syntax[] =>
+    positionsOfUser(each)
+      .flatMap((position) => files.nodeAt(position) ?? [])
+      .map(startOfChain);
+  const frames = framesOf(site);
+  const values = new Values(files, [...frames, ...framesOf(test)]);
   const handlers = new Map<Node, Handler>();
   let isWrapped = false;
-  const resolved = (syntax: Syntax): Syntax => files.valueOf(syntax) ?? syntax;
+  const resolved = (syntax: Syntax): Syntax => values.of(syntax) ?? syntax;
   const add = (code: Syntax, mayRetry: boolean): unknown =>
-    handlers.getOrInsert(code.node, { code, mayRetry, isWrapped });
-  for (const position of positionsOfUser(site)) {
-    const start = files.nodeAt(position);
-    const around = start === undefined ? [] : surroundingsOf(startOfChain(start));
+    handlers.getOrInsert(code.node, { code, values, mayRetry, isWrapped });
+  for (const around of frames.map(surroundingsOf)) {
     for (const [index, syntax] of around.entries()) {
       const { node, parent } = syntax;
       const outer = around.slice(index);
@@ -153,7 +162,7 @@ export function handlersOf(site: Site, files: SourceFiles): Handler[] {
         add(outer.find((each) => isFunction(each.node)) ?? syntax, false);
         return [...handlers.values()];
       }
-      for (const option of retryOptionsOf(syntax, files)) add(resolved(option), true);
+      for (const option of retryOptionsOf(syntax, values)) add(resolved(option), true);
       const catcher = catcherOf(syntax);
       if (!catcher) continue;
       const code = resolved(childOf(parent!, catcher));

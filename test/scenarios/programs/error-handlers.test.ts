@@ -23,9 +23,8 @@ function wordsIn(texts) {
   const site = {
     stack: `Error\n    at pay (${join(folder, name)}:${before.length}:${before.at(-1).length + 1})`,
   };
-  const files = new SourceFiles();
-  return handlersOf(site, files)
-    .flatMap(({ code }) => comparisonsIn(codeOf(code, files), files))
+  return handlersOf(site, new SourceFiles())
+    .flatMap(({ code, values }) => comparisonsIn(codeOf(code, values), values))
     .map(({ word }) => word);
 }
 

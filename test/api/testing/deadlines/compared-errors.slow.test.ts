@@ -89,6 +89,9 @@ const FORMS = {
   ],
 };
 
+/** A test that no program runs. */
+const DECOY = 'error.code === "ECONNRESET" || error.code === "ETIMEDOUT"';
+
 /** Each returns the expression that tests `error`, the top of the main module, and another module. */
 const PLACES = {
   inline: (test, top) => [test, top],
@@ -111,6 +114,35 @@ const PLACES = {
     "errors.isLost(error)",
     'import * as errors from "./barrel";',
     `${top}\nconst check = (error) => ${test};\nexport { check as isLost };`,
+  ],
+  injected: (test, top) => [
+    "client.isLost(error)",
+    'import { Client, Policy } from "./other";\nconst client = new Client({ policy: new Policy() });',
+    `${top}\nclass Unused { test(error) { return ${DECOY}; } }
+    export class Policy { test(error) { return ${test}; } }
+    export class Client { #policy; constructor({ policy = new Unused() } = {}) { this.#policy = policy; } isLost(error) { return this.#policy.test(error); } }`,
+  ],
+  inherited: (test, top) => [
+    "client.isLost(error)",
+    `import { Base } from "./other";\n${top}\nclass Middle extends Base { constructor(name, test) { super(test); } }
+    class Client extends Middle {}\nconst client = new Client("api", (error) => ${test});`,
+    `export class Base { constructor(test) { this.isLost = test ?? ((error) => ${DECOY}); } }`,
+  ],
+  overridden: (test, top) => [
+    "new Client().isLost(error)",
+    `import Base from "./other";\n${top}\nclass Client extends Base { test(error) { return ${test}; } }`,
+    `export default class Base { test(error) { return ${DECOY}; } isLost(error) { return this.test(error); } }`,
+  ],
+  factory: (test, top) => [
+    "isLost(error)",
+    `import { create } from "./barrel";\n${top}\nconst { isLost } = create({ test: (error) => ${test} });`,
+    `const DEFAULTS = { test: (error) => ${DECOY} };
+    export function create(options) { const { test } = { ...DEFAULTS, ...options }; return { isLost: (error) => test(error) }; }`,
+  ],
+  defaulted: (test, top) => [
+    "isLost(error)",
+    `import { create } from "./barrel";\nconst isLost = create({ name: "api" });`,
+    `${top}\nconst standard = (error) => ${test};\nexport const create = (options) => (error) => (options.test || standard)(error);`,
   ],
 };
 
@@ -140,6 +172,17 @@ const SINGLE_ATTEMPTS = {
     `try { await send(); } catch (error) { if (!error.response || ${test}) return react(); }`,
   noReplyAnd: (test) =>
     `try { await send(); } catch (error) { if (error.status === undefined && (${test})) return react(); }`,
+  allButOne: (test) =>
+    `try { await send(); } catch (error) { if (${test} || error.code !== "EAUTH") return react(); }`,
+  allButTimeouts: (test) =>
+    `try { await send(); } catch (error) { if (${test} || error.code !== "ETIMEDOUT" && error.never) return react(); }`,
+  denyList: (test) =>
+    `try { await send(); } catch (error) { if (!(${test}) && ["EAUTH"].includes(error.code)) throw error; await react(); }`,
+  asyncHelper: (test) =>
+    `const recover = async (error) => (${test}) && react();\ntry { await send(); } catch (failure) { await recover(failure); }`,
+  middleware: (test) =>
+    `async function guard(step, next) { try { await step(); } catch (error) { return next(error); } }
+    await guard(send, (error) => (${test}) && react());`,
   unrelated: (test) =>
     `await send().catch(() => {});\ntry { await null; } catch (error) { if (${test}) await react(); }`,
 };
@@ -160,6 +203,9 @@ const RETRIES = {
   helper: (test) =>
     `async function withRetry(attempt, { when }) { try { await attempt(); } catch (error) { if (!when(error)) throw error; react(); await attempt(); } }
     await withRetry(async () => { await null; await send(); }, { when: (error) => ${test} });`,
+  predicate: (test) =>
+    `async function insist(attempt, when) { for (let left = 2; left--; ) try { return await attempt(); } catch (error) { if (!when(error)) throw error; react(); } }
+    await insist(async () => {}, (error) => ${DECOY});\nawait insist(() => send(), (error) => ${test});`,
 };
 
 const names = (object) => fc.constantFrom(...Object.keys(object));

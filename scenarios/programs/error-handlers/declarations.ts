@@ -1,0 +1,55 @@
+/** Finds where a file declares a variable, or assigns a field. */
+
+import { childOf, childrenOf, contentsOf, isFunction, nameOf, type Syntax, textOf } from "./syntax.ts";
+
+/** Returns the names that a statement, a parameter or a pattern declares. */
+function namesOf(syntax: Syntax): Syntax[] {
+  const { node } = syntax;
+  if (node.type === "Identifier") return [syntax];
+  if (node.type === "ObjectProperty") return namesOf(childOf(syntax, node.value));
+  if (node.type === "AssignmentPattern") return namesOf(childOf(syntax, node.left));
+  if (/^Import.*Specifier$/.test(node.type) && "local" in node) return [childOf(syntax, node.local)];
+  // TypeScript's types and overloads have names too, but no values.
+  if ("id" in node) return node.id && !/^TS(?!Enum)/.test(node.type) ? namesOf(childOf(syntax, node.id)) : [];
+  const hasNames = /Pattern$|Declaration$|^(RestElement|TSParameterProperty)$/.test(node.type);
+  return hasNames ? declaringChildrenOf(syntax).flatMap(namesOf) : [];
+}
+
+/** In `export default a` or `for (const a of b)`, the last name is a use and not a declaration. */
+const declaringChildrenOf = (syntax: Syntax): Syntax[] =>
+  childrenOf(syntax).filter(
+    ({ node }) => node.type !== "Identifier" || !/^(Export|For)/.test(syntax.node.type),
+  );
+
+function namesIn(scope: Syntax): Syntax[] {
+  const { node } = scope;
+  if (isFunction(node)) return node.params.flatMap((each) => namesOf(childOf(scope, each)));
+  const isScope = /^(Program|BlockStatement|CatchClause|For(Of|In)?Statement)$/.test(node.type);
+  return isScope ? declaringChildrenOf(scope).flatMap(namesOf) : [];
+}
+
+/** Returns the identifier that declares a name in `scope` or in a scope around it. */
+export function declarationOf(name: string, scope: Syntax | undefined): Syntax | undefined {
+  return (
+    scope && (namesIn(scope).find(({ node }) => nameOf(node) === name) ?? declarationOf(name, scope.parent))
+  );
+}
+
+/** Returns the expression that initialises a variable, unless that is a parameter or part of a pattern. */
+export function initialValueOf(variable: Syntax): Syntax | undefined {
+  const holder = declarationOf(nameOf(variable.node)!, variable)?.parent;
+  return holder?.node.type === "VariableDeclarator" && holder.node.init
+    ? childOf(holder, holder.node.init)
+    : undefined;
+}
+
+/** Returns the expressions that some statements assign to one of `targets`, such as `this.policy`. */
+export const assignedIn = (statements: readonly Syntax[], ...targets: string[]): Syntax[] =>
+  statements.flatMap((each) =>
+    each.node.type === "AssignmentExpression" && targets.includes(textOf(childOf(each, each.node.left)))
+      ? childOf(each, each.node.right)
+      : [],
+  );
+
+/** Returns the nodes of a function or a module, without those of its inner functions. */
+export const ownContentsOf = (syntax: Syntax): Syntax[] => contentsOf(syntax, ({ node }) => isFunction(node));
