@@ -7,9 +7,7 @@ import { type IssuedRequest, isSamePoint } from "../../../models/system/operatio
 import type { Site } from "../../../models/system/user-code/source-line.ts";
 import {
   canReplace,
-  isOutweighed,
   mayRequest,
-  onlyThrows,
   testsForNoReply,
 } from "../../../scenarios/programs/error-handlers/branches.ts";
 import {
@@ -17,6 +15,7 @@ import {
   codeOf,
   comparisonsIn,
 } from "../../../scenarios/programs/error-handlers/comparisons.ts";
+import { Conditions, type Matcher } from "../../../scenarios/programs/error-handlers/conditions.ts";
 import { type Handler, handlersOf } from "../../../scenarios/programs/error-handlers/handlers.ts";
 import { SourceFiles } from "../../../scenarios/programs/error-handlers/source-files.ts";
 import type { Syntax } from "../../../scenarios/programs/error-handlers/syntax.ts";
@@ -80,10 +79,9 @@ function warningOf(wanted: readonly Comparison[], losses: readonly Loss[]): stri
 const isSuspicious = ({ form, site }: Loss, { mayRetry, isWrapped }: Handler): boolean =>
   mayRetry ? form !== "confirmed" : form === "own" && !isWrapped && !isCalledByLibrary(site);
 
-/** Tells whether a node's comparisons match an error. The answer is undefined for a node that compares none of the error's fields. */
 const matcherOf =
-  (comparisons: readonly Comparison[], texts: ErrorTexts) =>
-  (test: object): boolean | undefined => {
+  (comparisons: readonly Comparison[], texts: ErrorTexts): Matcher =>
+  (test) => {
     const own = comparisons.filter(
       ({ at, fields, kind }) => at.node === test && (fields.length > 0 || kind === "class"),
     );
@@ -97,25 +95,33 @@ function unreachedIn(
 ): { readonly wanted: Comparison[]; readonly missed: Loss[] } {
   const code = handler.mayRetry || hasOuterRetry || mayRequest(handler.code) ? handler.contents : [];
   const comparisons = comparisonsIn(code, handler.values);
+  const conditions = new Conditions(code, handler.values);
   const sought = comparisons.filter(
     (each) => lostRepliesOf(each).length > 0 || (handler.mayRetry && acceptsSubclass(each, code)),
   );
-  const isAlternative = (test: Syntax): boolean =>
-    canReplace(
-      test,
-      sought.map(({ at }) => at),
-    );
+  const places = sought.map(({ at }) => at);
+  const isAlternative = (test: Syntax): boolean => canReplace(test, places);
+  const isVeto = ({ at }: Comparison): boolean =>
+    (!hasOuterRetry && conditions.onlyThrows(at)) || conditions.blocks(at, places);
+  const useful = sought.filter((each) => !isVeto(each));
   // A wider test, such as `code.startsWith("E")`, can take a timeout along the same path.
   const accepting = [
-    ...sought,
-    ...comparisons.filter(({ fields, at }) => fields.length > 0 && isAlternative(at)),
+    ...useful,
+    ...comparisons.filter((each) => each.fields.length > 0 && isAlternative(each.at) && !isVeto(each)),
   ];
   const acceptsAll = testsForNoReply(code).some(isAlternative);
-  const hasPassed = ({ isRetried, texts }: Loss): boolean =>
-    isRetried ||
-    acceptsAll ||
-    accepting.some((each) => isSatisfied(each, texts)) ||
-    sought.some(({ at }) => isOutweighed(at, matcherOf(comparisons, texts)));
+  const vetoes = sought.filter(isVeto);
+  function hasPassed({ isRetried, texts }: Loss): boolean {
+    const matches = matcherOf(comparisons, texts);
+    if (vetoes.some((each) => isSatisfied(each, texts) && conditions.decides(each.at, matches)))
+      return isRetried;
+    return (
+      isRetried ||
+      acceptsAll ||
+      accepting.some((each) => isSatisfied(each, texts)) ||
+      useful.some(({ at }) => conditions.isOutweighed(at, matches))
+    );
+  }
   const passed = new Set(losses.filter(hasPassed).map(({ service }) => service));
   const hasRun = passed.size > 0 || sought.some(({ kind, word }) => kind === "class" && matched.has(word));
   const missed = losses.filter(
@@ -123,11 +129,11 @@ function unreachedIn(
   );
   const hasTimer = missed.every(({ hasDeadline }) => hasDeadline);
   // Most errors belong to one client. If the handler has got one, the other services can only cause a socket's error.
-  const wanted = sought.filter(
+  const wanted = useful.filter(
     (each) =>
       (!hasRun || isOfSocket(each)) &&
-      !isOfOwnDeadline(each, hasTimer) &&
-      (hasOuterRetry || !onlyThrows(each.at)),
+      !missed.some(({ texts }) => isSatisfied(each, texts)) &&
+      !isOfOwnDeadline(each, hasTimer),
   );
   return { wanted, missed };
 }

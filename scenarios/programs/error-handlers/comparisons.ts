@@ -1,6 +1,6 @@
 /** Lists the texts and classes with which a handler compares its error, including those in its helpers and constants. */
 
-import type { Node, SwitchStatement } from "@babel/types";
+import type { Node, SwitchCase, SwitchStatement } from "@babel/types";
 import { initialValueOf } from "./declarations.ts";
 import { isCatcher, mentions, parametersOf } from "./handlers.ts";
 import {
@@ -104,11 +104,9 @@ function fieldsOf(subject: Syntax): string[] | undefined {
   return fields.length === 0 && isMember(withoutTypes(value.node)) ? undefined : fields;
 }
 
-/** Returns the values of a switch's cases, except for those that only fall through to its `default`. */
-const distinctCasesOf = ({ cases }: SwitchStatement): Node[] =>
-  cases.flatMap(({ test }, index) =>
-    test && cases.slice(index).find((each) => !each.test || each.consequent.length > 0)?.test ? test : [],
-  );
+/** Whether a case has code of its own, and does not only fall through to the `default` of its switch. */
+const isDistinct = (node: SwitchCase, { cases }: SwitchStatement): boolean =>
+  Boolean(cases.slice(cases.indexOf(node)).find((each) => !each.test || each.consequent.length > 0)?.test);
 
 type Operands = readonly [subject: Node | undefined, constant: Node, kind: "equality" | "part"];
 
@@ -127,14 +125,14 @@ const patternsOf = (pattern: Node): Operands[] =>
   );
 
 /** Returns the pairs of a subject and a constant that a node may compare. Either operand can be the constant. */
-function operandsOf(node: Node): Operands[] {
+function operandsOf({ node, parent }: Syntax): Operands[] {
   if (node.type === "BinaryExpression" && /^([=!]==?|in)$/.test(node.operator))
     return [
       [node.left, node.right, "equality"],
       [node.right, node.left, "equality"],
     ];
-  if (node.type === "SwitchStatement")
-    return distinctCasesOf(node).map((test) => [node.discriminant, test, "equality"]);
+  if (node.type === "SwitchCase" && parent?.node.type === "SwitchStatement")
+    return isDistinct(node, parent.node) ? [[parent.node.discriminant, node.test!, "equality"]] : [];
   if (isMember(node) && node.computed) return [[node.property, node.object, "equality"]];
   if (node.type === "ObjectProperty" && /retr[yi]/i.test(nameOf(node.key) ?? ""))
     return [[undefined, node.value, "equality"]];
@@ -162,7 +160,7 @@ export const comparisonsIn = (code: readonly Syntax[], values: Values): Comparis
     const { node } = at;
     if (node.type === "BinaryExpression" && node.operator === "instanceof")
       return [{ word: nameOf(node.right) ?? "", kind: "class", fields: [], at }];
-    return operandsOf(node).flatMap(([subject, constant, kind]) => {
+    return operandsOf(at).flatMap(([subject, constant, kind]) => {
       const fields = subject === undefined ? [] : fieldsOf(childOf(at, subject));
       // A unit test may call a helper with a literal error, whose field then looks like the constant.
       if (fields === undefined || (subject && fields.length === 0 && readsField(constant))) return [];

@@ -1,4 +1,4 @@
-/** Finds where a file declares a variable, or assigns a field. */
+/** Finds where code declares a variable, assigns a field or returns a value. */
 
 import { childOf, childrenOf, contentsOf, isFunction, nameOf, type Syntax, textOf } from "./syntax.ts";
 
@@ -53,3 +53,12 @@ export const assignedIn = (statements: readonly Syntax[], ...targets: string[]):
 
 /** Returns the nodes of a function or a module, without those of its inner functions. */
 export const ownContentsOf = (syntax: Syntax): Syntax[] => contentsOf(syntax, ({ node }) => isFunction(node));
+
+/** Returns the expressions that a function returns. */
+export function resultsOf(code: Syntax): Syntax[] {
+  const { node } = code;
+  if (isFunction(node) && node.body.type !== "BlockStatement") return [childOf(code, node.body)];
+  return ownContentsOf(code).flatMap((each) =>
+    each.node.type === "ReturnStatement" && each.node.argument ? childOf(each, each.node.argument) : [],
+  );
+}

@@ -70,3 +70,6 @@ export function closest({ parent }: Syntax, test: (node: Node) => boolean): Synt
 /** Returns the callee of a call or a `new` expression, or the base of a class. */
 export const usedBy = ({ node }: Syntax): Node | undefined =>
   "callee" in node ? node.callee : ("superClass" in node && node.superClass) || undefined;
+
+export const hasOperator = (node: Node, pattern: RegExp): boolean =>
+  "operator" in node && pattern.test(node.operator);

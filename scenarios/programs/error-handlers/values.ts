@@ -1,7 +1,7 @@
 /** Follows an expression through variables, fields, modules and parameters to the functions and constants that it can stand for. */
 
 import type { Node } from "@babel/types";
-import { assignedIn, declarationOf, ownContentsOf } from "./declarations.ts";
+import { assignedIn, declarationOf, ownContentsOf, resultsOf } from "./declarations.ts";
 import type { SourceFiles } from "./source-files.ts";
 import {
   childOf,
@@ -95,17 +95,10 @@ export class Values {
     if (name === "require") return this.exportsOf(this.moduleOf(syntax, argument));
     if (name === "freeze" && argument) return at(argument);
     if (name === "bind" && isMember(node.callee)) return at(node.callee.object);
-    return at(node.callee).flatMap((callee) => this.resultsOf(callee) ?? syntax);
-  }
-
-  private resultsOf(callee: Value): readonly Value[] | undefined {
-    if (!(isSyntax(callee) && isFunction(callee.node))) return undefined;
-    const { body } = callee.node;
-    if (body.type !== "BlockStatement") return this.resolve(childOf(callee, body));
-    return ownContentsOf(callee).flatMap((each) =>
-      each.node.type === "ReturnStatement" && each.node.argument
-        ? this.resolve(childOf(each, each.node.argument))
-        : [],
+    return at(node.callee).flatMap((callee) =>
+      isSyntax(callee) && isFunction(callee.node)
+        ? resultsOf(callee).flatMap((each) => this.resolve(each))
+        : syntax,
     );
   }
 

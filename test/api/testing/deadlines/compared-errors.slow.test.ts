@@ -175,9 +175,14 @@ const SINGLE_ATTEMPTS = {
   allButOne: (test) =>
     `try { await send(); } catch (error) { if (${test} || error.code !== "EAUTH") return react(); }`,
   allButTimeouts: (test) =>
-    `try { await send(); } catch (error) { if (${test} || error.code !== "ETIMEDOUT" && error.never) return react(); }`,
+    `try { await send(); } catch (error) { if (error.code !== "ETIMEDOUT" && (${test})) return react(); }`,
+  timeoutsFirst: (test) =>
+    `try { await send(); } catch (error) { if (error.code === "ETIMEDOUT") throw error; if (${test}) await react(); }`,
   denyList: (test) =>
     `try { await send(); } catch (error) { if (!(${test}) && ["EAUTH"].includes(error.code)) throw error; await react(); }`,
+  fatalHelper: (test) =>
+    `const isFatal = (error) => error.code === "EAUTH";
+    try { await send(); } catch (error) { if (${test} || !isFatal(error)) return react(); }`,
   asyncHelper: (test) =>
     `const recover = async (error) => (${test}) && react();\ntry { await send(); } catch (failure) { await recover(failure); }`,
   middleware: (test) =>
@@ -203,6 +208,8 @@ const RETRIES = {
   helper: (test) =>
     `async function withRetry(attempt, { when }) { try { await attempt(); } catch (error) { if (!when(error)) throw error; react(); await attempt(); } }
     await withRetry(async () => { await null; await send(); }, { when: (error) => ${test} });`,
+  veto: (test) =>
+    `for (let left = 2; left--; ) try { return await send(); } catch (error) { if (${test}) throw error; if (error.status !== 429) break; react(); }`,
   predicate: (test) =>
     `async function insist(attempt, when) { for (let left = 2; left--; ) try { return await attempt(); } catch (error) { if (!when(error)) throw error; react(); } }
     await insist(async () => {}, (error) => ${DECOY});\nawait insist(() => send(), (error) => ${test});`,
