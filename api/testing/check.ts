@@ -1,6 +1,6 @@
 /** `runOnce` and `checkEveryFault`: choose the runs of a test, and shrink the first that fails. */
 
-import { captureSite } from "../../models/system/user-code/source-line.ts";
+import { captureSite, type Site } from "../../models/system/user-code/source-line.ts";
 import { deploymentOf, methodOf, type TestDeployment } from "./deployment.ts";
 import { expectingAwait, reportDoubt, reportWarning } from "./doubts.ts";
 import { differenceOf, failureOf, replayOf } from "./failure.ts";
@@ -62,14 +62,19 @@ export function checkEveryFault<Functions extends TestFunctions>(
   body: (cluster: Cluster<Functions>) => unknown,
   options: SearchOptions = {},
 ): Promise<Coverage> {
+  const site = captureSite();
   return expectingAwait("checkEveryFault", options, async () => {
     expectOptions("checkEveryFault", body, options);
-    return search(deploymentOf(functions, options), body as Body, options);
+    return search(deploymentOf(functions, options), body as Body, options, site);
   });
 }
 
-async function search(deployment: TestDeployment, body: Body, options: SearchOptions): Promise<Coverage> {
-  const site = captureSite();
+async function search(
+  deployment: TestDeployment,
+  body: Body,
+  options: SearchOptions,
+  site: Site,
+): Promise<Coverage> {
   const baseline = await firstRun(deployment, body);
   const space = faultSpaceOf(baseline, deployment, options);
   const { singles, requests } = space;

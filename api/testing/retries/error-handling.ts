@@ -100,7 +100,14 @@ export class ErrorHandling {
         `The code${line ? ` in ${line}` : ""} checks whether a timeout of ${[...methods.keys()].join(" or ")} is an instance of ${name}. bokisim's own error is not, ${UNCHECKED} If the real client throws that class, give external(...) an option onTimeout that does so too. Otherwise, onTimeout(error) { throw error; } omits this warning.`,
       );
     }
-    this.handlers.warn(warned, new Set([...this.matched].map((type) => String(storedIn(type, "name")))));
+    try {
+      this.handlers.warn(warned, new Set([...this.matched].map((type) => String(storedIn(type, "name")))));
+    } catch (error) {
+      // Generated source can overflow the stack, which must not fail a test that has passed.
+      console.warn(
+        `bokisim could not read the error handlers, so it cannot tell whether a timeout has reached each retry: ${error}`,
+      );
+    }
   }
 
   private warningOf(timeout: Timeout): string | undefined {

@@ -93,9 +93,10 @@ function unreachedIn(
   { handler, losses, hasOuterRetry }: UsedHandler,
   matched: ReadonlySet<string>,
 ): { readonly wanted: Comparison[]; readonly missed: Loss[] } {
-  const code = handler.mayRetry || hasOuterRetry || mayRequest(handler.code) ? handler.contents : [];
-  const comparisons = comparisonsIn(code, handler.values);
+  const code =
+    handler.mayRetry || hasOuterRetry || mayRequest(handler.code, handler.values) ? handler.contents : [];
   const conditions = new Conditions(code, handler.values);
+  const comparisons = comparisonsIn(code, handler.values).filter(({ at }) => !conditions.onlyReports(at));
   const sought = comparisons.filter(
     (each) => lostRepliesOf(each).length > 0 || (handler.mayRetry && acceptsSubclass(each, code)),
   );

@@ -1,7 +1,25 @@
 /** Tells from a handler's syntax where its tests of an error can lead. */
 
 import type { Node } from "@babel/types";
-import { contentsOf, hasOperator, isCall, isFunction, type Syntax, textOf } from "./syntax.ts";
+import {
+  childOf,
+  childrenOf,
+  contentsOf,
+  hasOperator,
+  isCall,
+  isFunction,
+  nameOf,
+  type Syntax,
+  textOf,
+  usedBy,
+} from "./syntax.ts";
+import type { Values } from "./values.ts";
+
+/** Bounds the chains of helpers, which can be cyclic. */
+const HELPERS_MAX = 3;
+
+const REPORTING =
+  /^(console|log|logger|metric|stat|statsd|report|journal|audit|telemetry|tracer|span|sentry)s?$/i;
 
 /** Returns a condition and the expressions around it, innermost first. */
 function expressionsAround(syntax: Syntax): Syntax[] {
@@ -10,21 +28,42 @@ function expressionsAround(syntax: Syntax): Syntax[] {
   return isInner ? [syntax, ...expressionsAround(parent)] : [syntax];
 }
 
-/** Whether an expression can have a call's result as its value. */
-function endsInCall(node: Node | null | undefined): boolean {
-  if (node?.type === "ConditionalExpression")
-    return endsInCall(node.consequent) || endsInCall(node.alternate);
-  return node?.type === "LogicalExpression" ? endsInCall(node.right) : isCall(node ?? undefined);
+/** Returns the calls whose results an expression can have as its value. */
+function lastCallsOf(syntax: Syntax): Syntax[] {
+  const { node } = syntax;
+  if (/^(Conditional|Logical)Expression$/.test(node.type))
+    return childrenOf(syntax).slice(1).flatMap(lastCallsOf);
+  return isCall(node) ? [syntax] : [];
 }
 
-/** Whether code can make a request, because it awaits something or returns the result of a call. */
-export const mayRequest = (code: Syntax): boolean =>
-  contentsOf(code).some(
-    ({ node }) =>
-      node.type === "AwaitExpression" ||
-      (node.type === "ReturnStatement" && endsInCall(node.argument)) ||
-      (isFunction(node) && endsInCall(node.body)),
-  );
+/** Whether code can make a request, because it awaits something or returns the result of a call that can. */
+export function mayRequest(code: Syntax, values: Values, depth = 0): boolean {
+  function isRequest(call: Syntax): boolean {
+    const callee = childOf(call, usedBy(call)!);
+    const helper = values.of(callee);
+    if (helper === undefined || !isFunction(helper.node)) return textOf(callee) !== "Promise.reject";
+    return helper.node.async || depth === HELPERS_MAX || mayRequest(helper, values, depth + 1);
+  }
+  return contentsOf(code).some((each) => {
+    const { node, parent } = each;
+    const isResult =
+      parent?.node.type === "ReturnStatement" ||
+      (parent && isFunction(parent.node) && parent.node.body === node);
+    return node.type === "AwaitExpression" || (isResult && lastCallsOf(each).some(isRequest));
+  });
+}
+
+/** Whether a node only logs or counts something, as `logger.warn(...)` and `metricOf(error)` do. An awaited call may be a request. */
+export function isReport(syntax: Syntax): boolean {
+  const { node, parent } = syntax;
+  if (node.type === "ExpressionStatement") return isReport(childOf(syntax, node.expression));
+  if (!isCall(node)) return false;
+  // In a condition, the receiver of `reports.isRetryable(error)` says nothing about the call.
+  const name =
+    parent?.node.type === "ExpressionStatement" ? textOf(childOf(syntax, node.callee)) : nameOf(node.callee);
+  const words = (name ?? "").split(/[^A-Za-z]|(?<=[a-z])(?=[A-Z])/);
+  return words.some((each) => REPORTING.test(each)) && !/retry|throw/i.test(name!);
+}
 
 /** Returns the tests for an error without a server's reply, such as `!error.response` or `error.status === undefined`. */
 export const testsForNoReply = (code: readonly Syntax[]): Syntax[] =>

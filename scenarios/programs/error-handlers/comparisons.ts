@@ -1,6 +1,7 @@
 /** Lists the texts and classes with which a handler compares its error, including those in its helpers and constants. */
 
 import type { Node, SwitchCase, SwitchStatement } from "@babel/types";
+import { isReport } from "./branches.ts";
 import { initialValueOf } from "./declarations.ts";
 import { isCatcher, mentions, parametersOf } from "./handlers.ts";
 import {
@@ -39,7 +40,7 @@ export function codeOf(handler: Syntax, values: Values): Syntax[] {
   const found: Syntax[] = [];
   // The iterator of a Map also visits the entries that the loop adds.
   for (const root of roots.values())
-    for (const syntax of contentsOf(root, isCatcher)) {
+    for (const syntax of contentsOf(root, (each) => isCatcher(each) || isReport(each))) {
       found.push(syntax);
       const outer = syntax.parent?.node;
       const isUsed =

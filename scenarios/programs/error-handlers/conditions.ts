@@ -1,9 +1,18 @@
 /** Follows the result of a comparison through conditions and helpers, to tell what a match changes. */
 
 import type { Node, Statement } from "@babel/types";
-import { mayRequest } from "./branches.ts";
+import { isReport, mayRequest } from "./branches.ts";
 import { resultsOf } from "./declarations.ts";
-import { childOf, childrenOf, closest, hasOperator, isCall, isFunction, type Syntax } from "./syntax.ts";
+import {
+  childOf,
+  childrenOf,
+  closest,
+  contentsOf,
+  hasOperator,
+  isCall,
+  isFunction,
+  type Syntax,
+} from "./syntax.ts";
 import type { Values } from "./values.ts";
 
 /** Tells whether a node's comparisons find their constants. The answer is undefined for any other node. */
@@ -20,23 +29,39 @@ const STEPS_MAX = 40;
 
 const negates = (node: Node): boolean => hasOperator(node, /^!/);
 
-/** Returns the statements that run if a test is true, provided that it is a `case` or the whole condition of an `if`. */
-function consequenceOf({ node, parent }: Syntax): readonly Statement[] {
-  const branch = parent?.node;
-  if (branch?.type === "SwitchStatement" && node.type === "SwitchCase")
-    return (
-      branch.cases.slice(branch.cases.indexOf(node)).find(({ consequent }) => consequent.length > 0)
-        ?.consequent ?? []
-    );
-  if (branch?.type !== "IfStatement") return [];
-  return branch.consequent.type === "BlockStatement" ? branch.consequent.body : [branch.consequent];
+const isExit = ({ type }: Node): boolean => /^(Return|Throw|Break|Continue)Statement$/.test(type);
+
+const statementsOf = (node: Statement | null | undefined): readonly Statement[] =>
+  node?.type === "BlockStatement" ? node.body : node ? [node] : [];
+
+/** Returns the code that a test selects, provided that the test is a `case` or a whole condition. */
+function branchOf({ node, parent }: Syntax, truth: boolean): readonly Node[] | undefined {
+  const holder = parent!.node;
+  if (holder.type === "SwitchStatement" && node.type === "SwitchCase") {
+    const cases = truth ? holder.cases.slice(holder.cases.indexOf(node)) : [];
+    return cases.find(({ consequent }) => consequent.length > 0)?.consequent.flatMap(statementsOf);
+  }
+  if (!("test" in holder && holder.test === node && "alternate" in holder)) return undefined;
+  const branch = truth ? holder.consequent : holder.alternate;
+  return holder.type === "IfStatement" ? statementsOf(branch as Statement | null) : [branch!];
+}
+
+/** Like `branchOf`, but continues after an `if` until a statement leaves the block. */
+function pathOf({ at, truth }: Step): readonly Node[] {
+  const [holder, block] = [at.parent!.node, at.parent!.parent?.node];
+  const branch = branchOf(at, truth);
+  const goesOn = branch && holder.type === "IfStatement" && block?.type === "BlockStatement";
+  const path = [...(branch ?? []), ...(goesOn ? block.body.slice(block.body.indexOf(holder) + 1) : [])];
+  return path.slice(0, path.findIndex(isExit) + 1 || undefined);
 }
 
 export class Conditions {
   /** The function of each call in the handler's code, if the source shows it. */
   private readonly callees = new Map<Node, { readonly call: Syntax; readonly callee: Syntax }>();
+  private readonly values: Values;
 
   constructor(code: readonly Syntax[], values: Values) {
+    this.values = values;
     for (const call of code) {
       const callee = isCall(call.node) ? values.of(childOf(call, call.node.callee)) : undefined;
       if (callee !== undefined && isFunction(callee.node)) this.callees.set(call.node, { call, callee });
@@ -45,13 +70,22 @@ export class Conditions {
 
   /** Whether a match only leads to a `throw`, as in `if (error.code === "EPIPE") throw error`. */
   onlyThrows(comparison: Syntax): boolean {
-    const { at, truth } = this.stepsOf(comparison).at(-1)!;
-    const statements = consequenceOf(at);
+    const step = this.stepsOf(comparison).at(-1)!;
+    const path = pathOf(step);
+    // A later test on the path can still return or continue a loop.
+    const hasOtherExit = (node: Node): boolean =>
+      contentsOf(childOf(step.at, node)).some(
+        (each) => isExit(each.node) && each.node.type !== "ThrowStatement",
+      );
     return (
-      truth &&
-      statements.at(-1)?.type === "ThrowStatement" &&
-      !statements.some((each) => mayRequest(childOf(at, each)))
+      path.at(-1)?.type === "ThrowStatement" && !path.some(hasOtherExit) && !this.mayRequest(step.at, path)
     );
+  }
+
+  /** Whether a comparison only decides what the code logs or counts. */
+  onlyReports(comparison: Syntax): boolean {
+    const { at } = this.stepsOf(comparison).at(-1)!;
+    return [true, false].every((truth) => branchOf(at, truth)?.every((each) => isReport(childOf(at, each))));
   }
 
   /** Whether a match prevents a request that one of `others` asks for, as the first test in `if (a !== 1 && b === 2) await retry()` does. */
@@ -59,9 +93,7 @@ export class Conditions {
     const { at, truth } = this.stepsOf(comparison).at(-1)!;
     const isOpposite = (other: Syntax): boolean =>
       this.stepsOf(other).some((step) => step.at.node === at.node && step.truth);
-    return (
-      !truth && others.some(isOpposite) && consequenceOf(at).some((each) => mayRequest(childOf(at, each)))
-    );
+    return !truth && others.some(isOpposite) && this.mayRequest(at, branchOf(at, true) ?? []);
   }
 
   /** Whether the rest of a condition already has the effect of a match, as the second test in `a === 1 || a !== 2` can. */
@@ -76,6 +108,10 @@ export class Conditions {
   decides(comparison: Syntax, matches: Matcher): boolean {
     const { at, truth } = this.stepsOf(comparison).at(-1)!;
     return this.truthOf(at, matches) === truth;
+  }
+
+  private mayRequest(test: Syntax, code: readonly Node[]): boolean {
+    return code.some((each) => mayRequest(childOf(test, each), this.values));
   }
 
   private stepsOf(comparison: Syntax): Step[] {
@@ -94,9 +130,20 @@ export class Conditions {
     const [use, ...others] = [...this.callees.values()].filter(({ callee }) => callee.node === helper?.node);
     if (use === undefined || others.length > 0) return undefined;
     if (node.type === "ReturnStatement" || node === helper!.node) return { at: use.call, truth };
-    const last = consequenceOf(at).at(-1);
-    return last?.type === "ReturnStatement" && last.argument?.type === "BooleanLiteral"
-      ? { at: use.call, truth: truth === last.argument.value }
+    const last = branchOf(at, truth)?.at(-1) ?? pathOf({ at, truth }).at(0);
+    const result =
+      last?.type === "ReturnStatement"
+        ? last.argument
+        : resultsOf(helper!).some((each) => each.node === node)
+          ? last
+          : undefined;
+    if (result?.type === "BooleanLiteral") return { at: use.call, truth: result.value };
+    // A helper can classify the error, as in `kindOf(error) === "lost"`.
+    const test = use.call.parent!;
+    return result?.type === "StringLiteral" &&
+      test.node.type === "BinaryExpression" &&
+      test.node.right.type === "StringLiteral"
+      ? { at: test, truth: (test.node.right.value === result.value) !== negates(test.node) }
       : undefined;
   }
 

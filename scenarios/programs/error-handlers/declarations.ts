@@ -1,6 +1,15 @@
 /** Finds where code declares a variable, assigns a field or returns a value. */
 
-import { childOf, childrenOf, contentsOf, isFunction, nameOf, type Syntax, textOf } from "./syntax.ts";
+import {
+  childOf,
+  childrenOf,
+  contentsOf,
+  isCall,
+  isFunction,
+  nameOf,
+  type Syntax,
+  textOf,
+} from "./syntax.ts";
 
 /** Returns the names that a statement, a parameter or a pattern declares. */
 function namesOf(syntax: Syntax): Syntax[] {
@@ -48,6 +57,14 @@ export const assignedIn = (statements: readonly Syntax[], ...targets: string[]):
   statements.flatMap((each) =>
     each.node.type === "AssignmentExpression" && targets.includes(textOf(childOf(each, each.node.left)))
       ? childOf(each, each.node.right)
+      : [],
+  );
+
+/** Returns the sources of each `Object.assign(this, ...)`. */
+export const copiedToThisIn = (statements: readonly Syntax[]): Syntax[] =>
+  statements.flatMap((each) =>
+    isCall(each.node) && /^Object\.assign\(\s*this\s*,/.test(textOf(each))
+      ? each.node.arguments.slice(1).map((source) => childOf(each, source))
       : [],
   );
 

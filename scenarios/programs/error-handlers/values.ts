@@ -1,7 +1,7 @@
 /** Follows an expression through variables, fields, modules and parameters to the functions and constants that it can stand for. */
 
 import type { Node } from "@babel/types";
-import { assignedIn, declarationOf, ownContentsOf, resultsOf } from "./declarations.ts";
+import { assignedIn, copiedToThisIn, declarationOf, ownContentsOf, resultsOf } from "./declarations.ts";
 import type { SourceFiles } from "./source-files.ts";
 import {
   childOf,
@@ -107,6 +107,13 @@ export class Values {
     const holder = pattern?.parent;
     if (holder === undefined) return ["unknown"];
     const { node } = holder;
+    const loop = holder.parent?.parent;
+    if (loop?.node.type === "ForOfStatement" && loop.node.left === holder.parent!.node)
+      return this.resolve(childOf(loop, loop.node.right)).flatMap((list) =>
+        isSyntax(list) && list.node.type === "ArrayExpression"
+          ? childrenOf(list).flatMap((each) => this.resolve(each))
+          : "unknown",
+      );
     if (node.type === "VariableDeclarator")
       return node.init ? this.resolve(childOf(holder, node.init)) : ["unknown"];
     if ("id" in node && node.id === pattern!.node) return [holder];
@@ -184,6 +191,8 @@ export class Values {
     if (node.type === "ObjectExpression") return this.lastOf(childrenOf(object), name);
     const body = childrenOf(object).find((each) => /^(ClassBody|TSEnumBody)$/.test(each.node.type));
     if (body === undefined) return ["unknown"];
+    // A class stands for its instances too, so that `this.constructor.codes` finds a static field.
+    if (name === "constructor") return [object];
     const initialiser = childrenOf(body).find((each) => isConstructor(each.node));
     const contents = initialiser ? ownContentsOf(initialiser) : [];
     const assigned = assignedIn(contents, `this.${name}`);
@@ -192,6 +201,11 @@ export class Values {
     if (parameter && closest(parameter, ({ type }) => type === "TSParameterProperty"))
       return this.declaredBy(parameter);
     const base = usedBy(object);
+    const copied = this.membersOf(
+      copiedToThisIn(contents).flatMap((each) => this.resolve(each)),
+      name,
+    ).filter(isSyntax);
+    if (copied.length > 0) return copied;
     return orElse(this.lastOf(childrenOf(body), name), () =>
       base ? this.membersOf(this.resolve(childOf(object, base)), name) : ["unknown"],
     );

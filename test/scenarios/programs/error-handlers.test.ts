@@ -90,3 +90,58 @@ test.each([
 ])("%s gives no comparison", (_, texts) => {
   expect(wordsIn(texts)).toEqual([]);
 });
+
+const TEST = '(e) => e.code === "EPIPE"';
+const OTHER = '(e) => e.code === "ECONNRESET"';
+
+test.each([
+  ['const { isLost } = require("./errors");', `module.exports = { isLost: ${TEST} };`],
+  ['const isLost = require("./errors").test;', `const test = ${OTHER};\nexports.test = ${TEST};`],
+  ['const isLost = require("./errors");', `module.exports = ${TEST};`],
+  ['import isLost from "./errors.js";', `module.exports = ${TEST};`],
+  ['import errors from "./errors.js";\nconst { isLost } = errors;', `module.exports.isLost = ${TEST};`],
+  ['import { isLost } from "./errors.js";', 'module.exports = { ...require("./more") };'],
+])("%j finds the export of %j", (top, module) => {
+  const more = `exports.isLost = ${TEST};`;
+  expect(
+    wordsIn({ "pay.js": `${top}\n${catching("isLost(e)")}`, "errors.js": module, "more.js": more }),
+  ).toEqual(["EPIPE"]);
+});
+
+const CLIENT = `export class Client {
+  constructor(private readonly api: Api, private readonly policy: Policy = { check: ${OTHER} }) {}
+  async pay() { try { await send(); } catch (e) { if (this.policy.check(e)) {} } }
+}`;
+
+test.each([
+  [`new Client(api, { check: ${TEST} });`, ["EPIPE"]],
+  ["new Client(api, undefined);", ["ECONNRESET"]],
+  [
+    `const check = ${TEST};\nnew Client(a, { check });\nnew Client(b, { check: check.bind(null) });`,
+    ["EPIPE"],
+  ],
+  [`new Client(a, { check: ${TEST} });\nnew Client(b);`, []],
+  ["new Client(...parts);", []],
+  ["container.register(Client);", []],
+  [`function other(Client) { new Client(a); }\nnew Client(b, { check: ${TEST} });`, ["EPIPE"]],
+])("after %j, a constructor's parameter compares %j", (uses, words) => {
+  expect(wordsIn({ "pay.ts": `${CLIENT}\n${uses}` })).toEqual(words);
+});
+
+test.each([
+  ['match(e).with({ code: "EPIPE" }, retry)', ["EPIPE"]],
+  ['match(e).with({ code: P.union("EPIPE", "ESOCKET"), status: "x" }, retry)', ["EPIPE", "ESOCKET"]],
+])("the pattern %s compares %j", (condition, words) => {
+  expect(wordsIn({ "pay.ts": catching(condition) })).toEqual(words);
+});
+
+test("the literal error of a unit test is no constant of the helper", () => {
+  const text = `const isLost = ${TEST};\nisLost({ code: "ECONNRESET" });\nsend().catch(isLost);`;
+  expect(wordsIn({ "pay.ts": text })).toEqual(["EPIPE"]);
+});
+
+test("cyclic classes and calls end", () => {
+  const text = `class A extends B { m() { return this.n(); } }\nclass B extends A { constructor(n) { this.n = n; } }
+    const f = (g) => f(g)(g);\n${catching("new A().m(e) || new B().x(e) || f(f)(e)")}`;
+  expect(wordsIn({ "pay.ts": text })).toEqual([]);
+});

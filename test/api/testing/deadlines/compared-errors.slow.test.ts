@@ -1,7 +1,7 @@
 /** The warning about code that compares an error with a real client's texts. The oracle is that code's reaction outside any simulation. */
 
 import fs, { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { syncBuiltinESMExports } from "node:module";
+import { createRequire, syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import axios from "axios";
@@ -133,6 +133,12 @@ const PLACES = {
     `import Base from "./other";\n${top}\nclass Client extends Base { test(error) { return ${test}; } }`,
     `export default class Base { test(error) { return ${DECOY}; } isLost(error) { return this.test(error); } }`,
   ],
+  copied: (test, top) => [
+    "new Client({ test: check }).isLost(error)",
+    `import { Client } from "./other";\n${top}\nconst check = (error) => ${test};`,
+    `export class Client { constructor(parts) { Object.assign(this, parts); } static run = (client, error) => client.test(error);
+    isLost(error) { return this.constructor.run(this, error); } }`,
+  ],
   factory: (test, top) => [
     "isLost(error)",
     `import { create } from "./barrel";\n${top}\nconst { isLost } = create({ test: (error) => ${test} });`,
@@ -183,6 +189,17 @@ const SINGLE_ATTEMPTS = {
   fatalHelper: (test) =>
     `const isFatal = (error) => error.code === "EAUTH";
     try { await send(); } catch (error) { if (${test} || !isFatal(error)) return react(); }`,
+  mapped: (test) =>
+    `const statusOf = (error) => ({ status: (${test}) ? 502 : 500 });
+    try { await send(); } catch (error) { return statusOf(error); }`,
+  uncertain: (test) =>
+    `function phaseOf(error) { if (${test}) return "uncertain"; return error.code === "ENOTFOUND" ? "unsent" : "other"; }
+    try { await send(); } catch (error) { if (phaseOf(error) === "unsent") return react(); throw error; }`,
+  classified: (test) =>
+    `const kindOf = (error) => (${test}) ? "lost" : "other";
+    try { await send(); } catch (error) { if (kindOf(error) !== "lost") throw error; await react(); }`,
+  saga: (test) =>
+    `for (const step of [{ undoes: (error) => ${test} }]) try { await send(); } catch (error) { if (step.undoes(error)) await react(); }`,
   asyncHelper: (test) =>
     `const recover = async (error) => (${test}) && react();\ntry { await send(); } catch (failure) { await recover(failure); }`,
   middleware: (test) =>
@@ -210,6 +227,9 @@ const RETRIES = {
     await withRetry(async () => { await null; await send(); }, { when: (error) => ${test} });`,
   veto: (test) =>
     `for (let left = 2; left--; ) try { return await send(); } catch (error) { if (${test}) throw error; if (error.status !== 429) break; react(); }`,
+  reported: (test) =>
+    `const logger = { warn() {} };
+    for (let left = 2; left--; ) try { return await send(); } catch (error) { if (${test}) logger.warn(); logger.warn(${test}); if (error.status !== 429) break; react(); }`,
   predicate: (test) =>
     `async function insist(attempt, when) { for (let left = 2; left--; ) try { return await attempt(); } catch (error) { if (!when(error)) throw error; react(); } }
     await insist(async () => {}, (error) => ${DECOY});\nawait insist(() => send(), (error) => ${test});`,
@@ -267,7 +287,7 @@ test("a search warns exactly if only a real client's error reaches the code", { 
       const real = await Promise.all(LOST_REPLIES.map((each) => reactsTo(pay, each)));
       const isJudged = option === undefined || (option !== "confirmed" && shape in RETRIES);
       const isUnchecked = isJudged && real.includes(true) && !(await reactsTo(pay, option ?? OWN));
-      expect(await warningsOf(() => pay(api.send, () => {}))).toEqual(
+      expect(await warningsOf(() => pay(api.send, compensate))).toEqual(
         isUnchecked
           ? [expect.stringMatching(/^The code in (pay|other)\.[jt]s:\d+ compares an error of api.send/)]
           : [],
@@ -497,4 +517,56 @@ test("the code of a destructured cause is not the timeout's own", async () => {
     return code === "ETIMEDOUT" && compensate();
   }
   expect(await warningsOf(() => api.send().catch(handle))).toHaveLength(1);
+});
+
+class Insistent {
+  constructor(isLost) {
+    this.isLost = isLost;
+  }
+  pay = (api) => api.send().catch((error) => this.isLost(error) && compensate());
+}
+
+test("of the objects that several tests build, the running test's own counts", async () => {
+  const api = external("api", createApi);
+  function search(client) {
+    console.warn.mockClear();
+    return checkEveryFault({ f: client.pay.bind(client, api) }, tolerant, TIMEOUTS);
+  }
+  async function resets() {
+    await search(new Insistent((error) => error.code === "ECONNRESET"));
+    expect(console.warn).toHaveBeenCalledOnce();
+  }
+  async function limits() {
+    await search(new Insistent((error) => error.status === 429));
+    expect(console.warn).not.toHaveBeenCalled();
+  }
+  await resets();
+  await limits();
+});
+
+test("a helper that two services share is judged with each caller's test", async () => {
+  const [api, db] = ["api", "db"].map((name) => external(name, createApi));
+  async function guarded(step, isLost) {
+    try {
+      await step();
+    } catch (error) {
+      if (isLost(error)) await compensate();
+    }
+  }
+  async function f() {
+    await guarded(db.send, (error) => error.status === 429);
+    await guarded(api.send, (error) => error.code === "EPIPE");
+  }
+  expect(await warningsOf(f)).toEqual([expect.stringContaining("an error of api.send(...) with")]);
+});
+
+test("source that is too deep to follow causes a warning, and the search still passes", async () => {
+  const file = join(mkdtempSync(join(root, "case")), "pay.cjs");
+  const condition = `error.code${" + error.code".repeat(4000)}`;
+  writeFileSync(file, `exports.pay = (api) => api.send().catch(async (error) => await (${condition}));`);
+  const { pay } = createRequire(file)(file);
+  const api = external("api", createApi);
+  expect(await warningsOf(() => pay(api))).toEqual([
+    expect.stringContaining("could not read the error handlers"),
+  ]);
 });
