@@ -181,13 +181,14 @@ async function runUntilLearnt(
   workMax: number,
   bypass: Bypass,
 ): Promise<Run> {
-  let mayRelease = hasAbandoned();
+  let hasRetried = false;
   let confirmations = renewsPools(deployment.learnt) ? 0 : POOL_CONFIRMATIONS;
   for (let repeats = 0; repeats < REPEATS_MAX; repeats++) {
     const known = deployment.learnt.size;
+    const mayRetry: boolean = !hasRetried && hasAbandoned();
     const { run, isStuck } = await inSandbox(() => attempt(deployment, body, schedule, workMax, bypass));
     if (isStuck) await releaseAbandoned();
-    if (isStuck && mayRelease) mayRelease = false;
+    if (isStuck && mayRetry) hasRetried = true;
     else if (confirmations > 0 && renewsPools(deployment.learnt) && "value" in run.outcome) confirmations--;
     else if (deployment.learnt.size === known) return run;
   }
@@ -322,7 +323,8 @@ function attempt(
       mayHaveNodeStyle: services.callsWithCallbacks.some(isIgnored),
       overloads: overloadsIn(services.predictedCalls, deployment, "error" in end.outcome),
     },
-    isStuck,
+    // An earlier run's transaction can hold the lock of a shared database, for which the body then waits.
+    isStuck: isStuck || (scope.isStuck && serviceNames.size > 0),
   };
 }
 
@@ -350,7 +352,7 @@ function hiddenBugOf({ who, hiddenBug }: Scope): string[] {
   const line = sourceLineOf(hiddenBug);
   const { name, message } = hiddenBug;
   return [
-    `${who} failed with an AggregateError that may hide a bug, because it contains this error${line ? ` from ${line}` : ""}: ${name}: ${message}`,
+    `${who} failed with an AggregateError or another wrapper that may hide a bug, because it contains this error${line ? ` from ${line}` : ""}: ${name}: ${message}`,
   ];
 }
 
