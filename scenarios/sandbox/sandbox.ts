@@ -20,6 +20,7 @@ import { simulateTimers, TIMER_NAMES } from "./simulated-timers.ts";
 import { CRYPTO_NAMES, simulateClocks, simulateRandomness } from "./simulated-values.ts";
 import { simulateCompression } from "./thread-pool/compression.ts";
 import { simulateCrypto, THREAD_POOL_NAMES } from "./thread-pool/crypto.ts";
+import { simulateOutput } from "./thread-pool/output.ts";
 import { runLingering } from "./timer-callback.ts";
 
 const BUILTINS: readonly Builtin[] = [
@@ -44,6 +45,7 @@ export function inSandbox<Value>(code: () => Value): Promise<Value> {
       simulateRandomness(patches);
       simulateCrypto(patches);
       simulateCompression(patches);
+      simulateOutput(patches);
       patches.syncImports(BUILTINS, [...TIMER_NAMES, ...CRYPTO_NAMES, ...THREAD_POOL_NAMES]);
       const flushConsole = deferConsole(patches);
       stopWatching = watchForMistakes(patches);

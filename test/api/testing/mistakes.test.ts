@@ -11,6 +11,9 @@ import { checkEveryFault, runOnce, workflow } from "bokisim/testing";
 import { describe, expect, test, vi } from "vitest";
 import { failureOf } from "./failures.ts";
 
+/** A run cannot replace a function that was bound before it. */
+const savedGenerator = promisify(generateKeyPair.bind(null));
+
 const LINES = readFileSync(import.meta.filename, "utf8").split("\n");
 
 /** The body tolerates a failed call, so only an error that ends the test gets through. */
@@ -49,7 +52,7 @@ describe("a mistake in a function ends the test and points at its line", () => {
     ["real I/O", 'stat(".")', () => stat(".")],
     ["real I/O", "execFile(", async () => void execFile(process.execPath, ["--version"])],
     ["real I/O", "fetch(", () => fetch("data:,")],
-    ["thread pool", "(generateKeyPair)", () => promisify(generateKeyPair)("ed25519")],
+    ["thread pool", "savedGenerator(", () => savedGenerator("ed25519")],
     ["real timer", 'AsyncResource("Timeout")', async () => void new AsyncResource("Timeout")],
     ["unhandled rejection", '"lost"', async () => void Promise.reject(new Error("lost"))],
     [
