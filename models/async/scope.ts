@@ -10,7 +10,13 @@ import type { RandomStream } from "../../sim/random/streams.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Outcome } from "../system/operations/trace.ts";
 import { aggregatedBugIn, innermostBug } from "../system/user-code/error-details.ts";
-import { atSite, captureSite, type Site } from "../system/user-code/source-line.ts";
+import {
+  atSite,
+  captureSite,
+  isOfLibrary,
+  outsideFilesOf,
+  type Site,
+} from "../system/user-code/source-line.ts";
 import { userCodeError } from "../system/user-code/user-code-error.ts";
 import { Timers } from "./timers.ts";
 
@@ -104,7 +110,7 @@ export class Scope {
   afterEnd: "ended" | "crashed" | undefined;
   /** The first operation that a timer has tried to start after the code had ended. */
   refused: string | undefined;
-  /** Whether a race, a timer or an error may have made the code stop waiting for an operation on purpose. */
+  /** Whether a timer or an error may have made the code stop waiting for an operation on purpose. */
   mayAbandon = false;
   /** Whether a test has declared that the code may return while a helper is waiting for an operation. */
   allowsBackgroundWork = false;
@@ -129,6 +135,8 @@ export class Scope {
   /** Set by `unwind`. */
   private refusalsLeft: number | undefined;
   private wasConcurrent = false;
+  /** The stack traces of the first calls of `Promise.race` and `Promise.any`. */
+  private readonly races: Site[] = [];
   private failure: { readonly error: unknown } | undefined;
   private readonly inbox: (() => void)[] = [];
   private readonly unfinished = new Set<Promised>();
@@ -146,7 +154,7 @@ export class Scope {
 
   /** Whether another seed or other latencies could change what the code does. */
   get mayVary(): boolean {
-    return this.stream !== undefined || this.wasConcurrent || this.mayAbandon;
+    return this.stream !== undefined || this.wasConcurrent || this.mayAbandon || this.races.length > 0;
   }
 
   post(callback: () => void): void {
@@ -176,6 +184,11 @@ export class Scope {
   noteWakeUp(): void {
     this.mayAbandon ||=
       this.timers.nextNanos !== undefined || [...this.unfinished].some(({ isSettled }) => !isSettled);
+  }
+
+  noteRace(): void {
+    if (this.races.length < RACES_MAX) this.races.push(captureSite());
+    else this.mayAbandon = true;
   }
 
   get isWaiting(): boolean {
@@ -321,21 +334,29 @@ export class Scope {
    * from Node's thread pool causes only a warning, because released tests of functions with such background work must keep passing.
    */
   expectAwaited(kind: "function" | "body"): void {
-    const mayLeave = this.mayAbandon || this.allowsBackgroundWork;
+    const isDeliberate = this.mayAbandon || this.allowsBackgroundWork;
+    const mayLeave = isDeliberate || this.races.length > 0;
     const left = [...this.unfinished].filter(
       ({ isAwaited, isSettled }) => !isAwaited || !(isSettled || mayLeave),
     );
     this.hasLeftOperation = left.length > 0;
     const forgotten = left.filter(({ followsThreadPool }) => kind === "body" || !followsThreadPool);
-    if (forgotten.length === 0) this.toleratedOperation = left[0];
+    if (forgotten.length === 0)
+      this.toleratedOperation = left[0] ?? (isDeliberate ? undefined : this.leftAfterLibraryRace());
     const [ignored, open] = [forgotten.find(({ isAwaited }) => !isAwaited), forgotten[0]];
     if (ignored !== undefined)
       this.misuse(`never awaits ${ignored.name}(...); add the missing "await"`, ignored.site);
     else if (open !== undefined)
       this.misuse(
-        `returned while ${open.name}(...) was still running; add the missing "await" to the code that calls it. To abandon background work on purpose, return Promise.race([result]), or set the option allowsBackgroundWork, which applies to the functions of a test`,
+        `returned while ${open.name}(...) was still running; add the missing "await" to the code that calls it. To abandon background work or the loser of a library's race, return Promise.race([result]), or set the option allowsBackgroundWork, which applies to the functions of a test`,
         open.site,
       );
+  }
+
+  /** A library such as middy races each handler against a deadline, which does not show that the user has abandoned an operation on purpose. */
+  private leftAfterLibraryRace(): Promised | undefined {
+    const open = this.unfinished.values().find(({ isSettled }) => !isSettled);
+    return open && this.races.every((site) => isOfLibrary(outsideFilesOf(site)[0] ?? "")) ? open : undefined;
   }
 
   /** Fails because the code waits although it has no operation and no timer. */
@@ -351,6 +372,8 @@ export class Scope {
 export const RUN_IS_OVER = "the run of this call is over";
 /** Stops unwinding code that retries forever. */
 const REFUSALS_MAX = 100;
+/** A stack trace for each race would slow down a loop of them. */
+const RACES_MAX = 100;
 
 const NOTHING_SHARED =
-  "Calls run in separate processes, so they cannot share a promise or a lock through a module variable, and they cannot wait for real I/O, import() or Node's thread pool. node:crypto uses that pool in generateKeyPair, and in a function such as scrypt that was saved before the run; call a synchronous function instead, or import bokisim before the module that calls promisify(scrypt). A limiter or a mutex in a module variable is shared by all simulated processes, and a crashed call never releases it; create it inside the function. If the promise only caches a read, a test can fill that cache with a call in cluster.withoutFaults(...)";
+  "Calls run in separate processes, so they cannot share a promise or a lock through a module variable, and they cannot wait for real I/O, import() or Node's thread pool. node:crypto uses that pool in a function such as scrypt that was saved before the run; call a synchronous function instead, or import bokisim before the module that calls promisify(scrypt). A limiter or a mutex in a module variable is shared by all simulated processes, and a crashed call never releases it; create it inside the function. If the promise only caches a read, a test can fill that cache with a call in cluster.withoutFaults(...)";

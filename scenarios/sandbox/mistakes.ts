@@ -99,7 +99,7 @@ export function watchForMistakes(patches: Patches): () => void {
   // These end a wait early on purpose, so an operation that is still running was not forgotten.
   for (const name of ["race", "any"])
     patches.simulate(Promise, name, (scope, given, real) => {
-      scope.mayAbandon = true;
+      scope.noteRace();
       return real(...given);
     });
   // A handler on the result would hide an unhandled rejection, or delay the result by a microtask.

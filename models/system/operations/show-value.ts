@@ -24,6 +24,9 @@ interface Place {
 
 export const showValue = (value: unknown): string => shown(value, { path: [], showsAll: true });
 
+/** As a result, a handle is shown as `ok`. That word would be misleading as an argument. */
+export const showArgument = (value: unknown): string => showValue(value).replace(/^ok$/, "{ ... }");
+
 /** Omits what a library may vary between runs: the fields of handles, such as the ID of a query, headers for telemetry, and the contents of objects such as `Headers`. */
 export const showData = (value: unknown): string => shown(value, { path: [], showsAll: false });
 
@@ -33,9 +36,10 @@ function shown(value: unknown, place: Place): string {
   if (typeof value === "bigint") return `${value}n`;
   if (typeof value !== "object" || value === null) return String(value);
   if (place.path.includes(value)) return "...";
+  const handle = place.path.length === 0 ? "ok" : "{ ... }";
   if (handles.has(value)) {
     const data = place.showsAll ? shown(handles.get(value)!(), place) : "{}";
-    return data === "{}" ? "ok" : data;
+    return data === "{}" ? handle : data;
   }
   if (value instanceof Error)
     return oneLine(`${value.name}: ${String(value.message).replace(USER_CODE_ERROR, "")}`);
@@ -52,7 +56,7 @@ function shown(value: unknown, place: Place): string {
   if (summary !== undefined) return `${summary.type}(${summary.parts.map(part).join(", ")})`;
   const fields = shownEntries(readableEntriesOf(value), place).filter(([, each]) => each !== undefined);
   // A handle, such as a transaction, has no data to show.
-  if (typeof fields[0]?.[1] === "function") return "ok";
+  if (typeof fields[0]?.[1] === "function") return handle;
   if ("seqnum" in value && "record" in value) return showEntry(value, part);
   const field = ([name, each]: [string, unknown]): string =>
     `${IDENTIFIER.test(name) ? name : JSON.stringify(name)}: ${part(each)}`;

@@ -3,7 +3,7 @@
 import type { Nanos } from "../../../sim/units.ts";
 import { captureSite, type Site } from "../user-code/source-line.ts";
 import type { OperationFault, OperationPoint } from "./faults.ts";
-import { showValue } from "./show-value.ts";
+import { showArgument, showValue } from "./show-value.ts";
 
 export type Outcome = { readonly value: unknown } | { readonly error: unknown };
 
@@ -154,7 +154,7 @@ export class TracedCall {
   /** Records that the user's code calls an operation now. Returns undefined if the trace is full. */
   operation(name: string, given: readonly unknown[], site?: Site): TracedOperation | undefined {
     if (!this.trace.hasRoom()) return undefined;
-    const shown = given.map(showValue).join(", ");
+    const shown = given.map(showArgument).join(", ");
     const operation = {
       kind: "operation",
       name,

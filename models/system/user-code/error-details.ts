@@ -54,13 +54,16 @@ export function aggregatedErrorsOf(error: Error): unknown[] {
   return Array.isArray(errors) ? errors : [];
 }
 
+/** Version 3 of Effect rejects with a wrapper, whose field with this key has the exception as its `defect`. */
+const EFFECT_CAUSE = Symbol.for("effect/Runtime/FiberFailure/Cause");
+
 /**
- * Returns a bug among the errors of an `AggregateError`. Such a bug does not end the run, because correct code may let one branch of
+ * Returns a bug inside an `AggregateError` or Effect's wrapper. Such a bug does not end the run, because correct code may let one branch of
  * `Promise.any` fail in any way.
  */
 export function aggregatedBugIn(error: unknown, depth = 0): unknown {
   if (!isError(error) || depth > CAUSES_MAX) return undefined;
-  const parts = [...aggregatedErrorsOf(error), ...partsOf(error)];
+  const parts = [...aggregatedErrorsOf(error), ...partsOf(error), Reflect.get(error, EFFECT_CAUSE)?.defect];
   return parts
     .map((each) => (isBug(each) ? innermostBug(each) : aggregatedBugIn(each, depth + 1)))
     .find(Boolean);
