@@ -65,6 +65,8 @@ interface Promised {
   readonly site: Site;
   isAwaited: boolean;
   isSettled: boolean;
+  /** Whether the operation was running when a race began, so that it may be that race's loser. */
+  isRaced?: true;
   /** Whether the code had got a result from Node's thread pool before it started the operation. */
   readonly followsThreadPool: boolean;
 }
@@ -186,9 +188,12 @@ export class Scope {
       this.timers.nextNanos !== undefined || [...this.unfinished].some(({ isSettled }) => !isSettled);
   }
 
+  /** Call it for `Promise.race` and `Promise.any`. If several operations are running, a loser may go on to start others. */
   noteRace(): void {
-    if (this.races.length < RACES_MAX) this.races.push(captureSite());
-    else this.mayAbandon = true;
+    if (this.mayAbandon) return;
+    const open = [...this.unfinished].filter(({ isSettled }) => !isSettled);
+    for (const each of open) each.isRaced = true;
+    this.mayAbandon = open.length > 1 || this.races.push(captureSite()) > RACES_MAX;
   }
 
   get isWaiting(): boolean {
@@ -355,7 +360,7 @@ export class Scope {
 
   /** A library such as middy races each handler against a deadline, which does not show that the user has abandoned an operation on purpose. */
   private leftAfterLibraryRace(): Promised | undefined {
-    const open = this.unfinished.values().find(({ isSettled }) => !isSettled);
+    const open = this.unfinished.values().find(({ isSettled, isRaced }) => !isSettled && !isRaced);
     return open && this.races.every((site) => isOfLibrary(outsideFilesOf(site)[0] ?? "")) ? open : undefined;
   }
 

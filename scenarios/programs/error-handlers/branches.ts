@@ -53,7 +53,7 @@ export function mayRequest(code: Syntax, values: Values, depth = 0): boolean {
   });
 }
 
-/** Whether a node only logs or counts something, as `logger.warn(...)` and `metricOf(error)` do. An awaited call may be a request. */
+/** Whether a node only logs or counts something, as `logger.warn(...)` and `metricOf(error)` do. An `await` of it or in its arguments may be a request. */
 export function isReport(syntax: Syntax): boolean {
   const { node, parent } = syntax;
   if (node.type === "ExpressionStatement") return isReport(childOf(syntax, node.expression));
@@ -62,7 +62,11 @@ export function isReport(syntax: Syntax): boolean {
   const name =
     parent?.node.type === "ExpressionStatement" ? textOf(childOf(syntax, node.callee)) : nameOf(node.callee);
   const words = (name ?? "").split(/[^A-Za-z]|(?<=[a-z])(?=[A-Z])/);
-  return words.some((each) => REPORTING.test(each)) && !/retry|throw/i.test(name!);
+  if (!words.some((each) => REPORTING.test(each)) || /retry|throw/i.test(name!)) return false;
+  return (
+    parent?.node.type !== "AwaitExpression" &&
+    !contentsOf(syntax).some((each) => each.node.type === "AwaitExpression")
+  );
 }
 
 /** Returns the tests for an error without a server's reply, such as `!error.response` or `error.status === undefined`. */

@@ -27,6 +27,8 @@ export function simulateOutput(patches: Patches): void {
     try {
       return process.nextTick(callback, null, writeWhenReady(given.slice(0, -1)), given[1]);
     } catch (error) {
+      // Node.js throws for invalid arguments, and passes only the system's errors to the callback.
+      if ((error as NodeJS.ErrnoException).errno === undefined) throw error;
       return process.nextTick(callback, error, 0, given[1]);
     }
   });

@@ -51,6 +51,7 @@ test("a library's race turns a forgotten await into a warning, and only a delibe
       fc.record({ forgets: fc.boolean(), isWrapped: fc.boolean(), allowsBackgroundWork: fc.boolean() }),
       async (steps, { forgets, isWrapped, allowsBackgroundWork }) => {
         async function handler() {
+          await mail.send();
           for (const step of steps) await STEPS[step]();
           if (forgets) void notify();
         }
@@ -68,6 +69,15 @@ test("a library's race turns a forgotten await into a warning, and only a delibe
     ),
     { seed: 1, numRuns: 80 },
   ));
+
+test("the loser of a library's race causes no warning", async () => {
+  const file = join(root, "node_modules", "first.cjs");
+  writeFileSync(file, "module.exports = (parts) => Promise.race(parts);");
+  const first = createRequire(file)(file);
+  const rivals = [() => [mail.send(20), mail.send().then(notify)], () => [notify(), "aborted"]];
+  for (const start of rivals) await runOnce({ f: async () => await first(start()) }, call);
+  expect(console.warn).not.toHaveBeenCalled();
+});
 
 test("a bug inside the error with which Effect rejects causes a warning", async () => {
   async function warningsOf(defect) {
@@ -102,6 +112,11 @@ test("asynchronous writes to the standard output arrive, even if they fill a pip
   expect(
     execFileSync(process.execPath, ["--input-type=module"], options) === `${"a".repeat(3_000_000)}é!`,
   ).toBe(true);
+});
+
+test("a write of an invalid value throws, as it does in Node.js", async () => {
+  const f = async () => void expect(() => fs.write(1, 5, () => {})).toThrow(TypeError);
+  await runOnce({ f }, call);
 });
 
 test("an asynchronous write to a file is still real I/O", async () => {

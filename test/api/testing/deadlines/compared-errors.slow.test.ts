@@ -198,6 +198,11 @@ const SINGLE_ATTEMPTS = {
   classified: (test) =>
     `const kindOf = (error) => (${test}) ? "lost" : "other";
     try { await send(); } catch (error) { if (kindOf(error) !== "lost") throw error; await react(); }`,
+  loggedRequest: (test) =>
+    `const log = () => {};\ntry { await send(); } catch (error) { if (${test}) log(await react()); }`,
+  awaitedReport: (test) =>
+    `async function reportLoss(error) { if (${test}) await react(); }
+    try { await send(); } catch (error) { await reportLoss(error); }`,
   saga: (test) =>
     `for (const step of [{ undoes: (error) => ${test} }]) try { await send(); } catch (error) { if (step.undoes(error)) await react(); }`,
   asyncHelper: (test) =>
