@@ -133,7 +133,7 @@ function unreachedIn(
   const wanted = useful.filter(
     (each) =>
       (!hasRun || isOfSocket(each)) &&
-      !missed.some(({ texts }) => isSatisfied(each, texts)) &&
+      (each.kind === "pattern" || !missed.some(({ texts }) => isSatisfied(each, texts))) &&
       !isOfOwnDeadline(each, hasTimer),
   );
   return { wanted, missed };
