@@ -24,8 +24,9 @@ interface Step {
   readonly truth: boolean;
 }
 
-/** Bounds the chains of helpers, which can be cyclic. */
+/** These bound the chains of helpers, which can be cyclic. */
 const STEPS_MAX = 40;
+const HELPERS_MAX = 4;
 
 const negates = (node: Node): boolean => hasOperator(node, /^!/);
 
@@ -148,7 +149,7 @@ export class Conditions {
   }
 
   private truthOf(test: Syntax, matches: Matcher, depth = 0): boolean | undefined {
-    if (depth > STEPS_MAX / 4) return undefined;
+    if (depth > HELPERS_MAX) return undefined;
     const { node } = test;
     const operands = (): (boolean | undefined)[] =>
       childrenOf(test).map((each) => this.truthOf(each, matches, depth));

@@ -21,7 +21,7 @@ import {
 /** A value is `absent` if the source shows that it is missing, so that a default applies. */
 type Value = Syntax | "absent" | "unknown";
 
-/** Bounds the chains of aliases and base classes. */
+/** Keeps a long chain of aliases from overflowing the stack. */
 const DEPTH_MAX = 60;
 
 const isClass = (node: Node): boolean => /^Class(Declaration|Expression)$/.test(node.type);
@@ -40,7 +40,7 @@ const preferring = (all: Syntax[], ...tests: ((each: Syntax) => boolean)[]): Syn
 export class Values {
   private readonly files: SourceFiles;
   private readonly frames: readonly Syntax[];
-  private readonly known = new Map<Node, readonly Value[]>();
+  private readonly known = new Map<Node, Map<string, readonly Value[]>>();
   private depth = 0;
 
   /** `frames` are the nodes of one stack trace. They decide between the callers of a function. */
@@ -57,25 +57,25 @@ export class Values {
       : undefined;
   }
 
-  /** Computes a node's values once. A cycle, such as a function that passes its parameter to itself, adds no value. */
   private resolve(syntax: Syntax): readonly Value[] {
-    const known = this.known.get(syntax.node);
-    if (known !== undefined) return known;
-    this.known.set(syntax.node, []);
-    const values = this.nested(() =>
+    return this.once(syntax, "value", () =>
       this.compute(childOf(syntax.parent ?? syntax, withoutTypes(syntax.node))),
     );
-    const distinct = [...new Map(values.map((each) => [isSyntax(each) ? each.node : each, each])).values()];
-    this.known.set(syntax.node, distinct);
-    return distinct;
   }
 
-  private nested(compute: () => readonly Value[]): readonly Value[] {
+  /** Answers a question about a node only once. A cycle, such as a function that passes its parameter to itself, adds no value. */
+  private once({ node }: Syntax, question: string, compute: () => readonly Value[]): readonly Value[] {
+    const answers = this.known.getOrInsertComputed(node, () => new Map());
+    if (answers.has(question)) return answers.get(question)!;
     if (this.depth === DEPTH_MAX) return ["unknown"];
+    answers.set(question, []);
     this.depth++;
-    const values = compute();
+    const distinct = [
+      ...new Map(compute().map((each) => [isSyntax(each) ? each.node : each, each])).values(),
+    ];
     this.depth--;
-    return values;
+    answers.set(question, distinct);
+    return distinct;
   }
 
   private compute(syntax: Syntax): readonly Value[] {
@@ -146,7 +146,7 @@ export class Values {
     return this.usesOf(type).flatMap((use) => {
       if (!isClass(use.node)) return use;
       const call = contentsOf(use).find((each) => usedBy(each)?.type === "Super");
-      return call ?? this.nested(() => this.constructionsOf(use)).filter(isSyntax);
+      return call ?? this.once(use, "constructions", () => this.constructionsOf(use)).filter(isSyntax);
     });
   }
 
@@ -173,14 +173,16 @@ export class Values {
       const uses = this.usesOf(type);
       const subclasses = uses.filter(({ node }) => isClass(node));
       const isUsedItself = subclasses.length === 0 || subclasses.length < uses.length;
-      const below = this.nested(() => subclasses.flatMap(instantiatedOf)).filter(isSyntax);
+      const below = this.once(type, "subclasses", () => subclasses.flatMap(instantiatedOf)).filter(isSyntax);
       return isUsedItself ? [type, ...below] : below;
     };
     return preferring(instantiatedOf(owner), (type) => type.node !== owner.node && this.isRunning(type));
   }
 
   private membersOf(objects: readonly Value[], name: string): readonly Value[] {
-    return this.nested(() => objects.flatMap((each) => (isSyntax(each) ? this.memberOf(each, name) : each)));
+    return objects.flatMap((each) =>
+      isSyntax(each) ? this.once(each, `.${name}`, () => this.memberOf(each, name)) : each,
+    );
   }
 
   private memberOf(object: Syntax, name: string): readonly Value[] {

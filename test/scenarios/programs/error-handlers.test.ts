@@ -145,3 +145,13 @@ test("cyclic classes and calls end", () => {
     const f = (g) => f(g)(g);\n${catching("new A().m(e) || new B().x(e) || f(f)(e)")}`;
   expect(wordsIn({ "pay.ts": text })).toEqual([]);
 });
+
+test("a builder that copies its own options in many methods is resolved", () => {
+  const methods = ["a", "b", "c", "d"].map(
+    (name) => `${name}() { return new Builder({ ...this.props, ${name}: 1 }); }`,
+  );
+  const text = `class Builder { constructor(props) { this.props = props; } ${methods.join("\n")}
+    async pay() { try { await send(); } catch (e) { if (this.props.isLost(e)) {} } } }
+    new Builder({ isLost: ${TEST} });`;
+  expect(wordsIn({ "pay.ts": text })).toEqual(["EPIPE"]);
+});
