@@ -122,6 +122,7 @@ export class Conditions {
     return steps;
   }
 
+  /** Returns the next expression that depends on a step: the one around it, or the only call of the helper that returns it. */
   private after({ at, truth }: Step): Step | undefined {
     const { node } = at.parent!;
     if (node.type === "LogicalExpression" || node.type === "AwaitExpression")
@@ -132,12 +133,8 @@ export class Conditions {
     if (use === undefined || others.length > 0) return undefined;
     if (node.type === "ReturnStatement" || node === helper!.node) return { at: use.call, truth };
     const last = branchOf(at, truth)?.at(-1) ?? pathOf({ at, truth }).at(0);
-    const result =
-      last?.type === "ReturnStatement"
-        ? last.argument
-        : resultsOf(helper!).some((each) => each.node === node)
-          ? last
-          : undefined;
+    const isReturned = resultsOf(helper!).some((each) => each.node === node);
+    const result = last?.type === "ReturnStatement" ? last.argument : isReturned ? last : undefined;
     if (result?.type === "BooleanLiteral") return { at: use.call, truth: result.value };
     // A helper can classify the error, as in `kindOf(error) === "lost"`.
     const test = use.call.parent!;

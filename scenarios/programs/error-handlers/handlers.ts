@@ -13,6 +13,7 @@ import {
   nameOfFunction,
   type Syntax,
   textOf,
+  usedBy,
   withoutTypes,
 } from "./syntax.ts";
 import { Values } from "./values.ts";
@@ -133,9 +134,12 @@ function retryOptionsOf(syntax: Syntax, values: Values): Syntax[] {
     isCall(node) && isMember(node.callee) && nameOf(node.callee) === "execute"
       ? node.callee.object
       : undefined;
-  return policy === undefined
-    ? argumentsOf(syntax).slice(1)
-    : argumentsOf(values.of(childOf(syntax, policy)));
+  if (policy !== undefined) return argumentsOf(values.of(childOf(syntax, policy)));
+  const [attempt, ...options] = argumentsOf(syntax);
+  // Without options, the helper itself stands for the retry, so that a `throw` inside the attempt counts as a request for one.
+  return attempt && isFunction(attempt.node) && options.length === 0
+    ? [childOf(syntax, usedBy(syntax)!)]
+    : options;
 }
 
 /**

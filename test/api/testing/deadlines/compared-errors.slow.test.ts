@@ -7,7 +7,7 @@ import { join } from "node:path";
 import axios from "axios";
 import { checkEveryFault, external, workflow } from "bokisim/testing";
 import fc from "fast-check";
-import pRetry from "p-retry";
+import pRetry, { AbortError } from "p-retry";
 import { afterAll, afterEach, beforeEach, expect, test, vi } from "vitest";
 
 const root = mkdtempSync(join(tmpdir(), "compared errors é-"));
@@ -574,4 +574,18 @@ test("source that is too deep to follow causes a warning, and the search still p
   expect(await warningsOf(() => pay(api))).toEqual([
     expect.stringContaining("could not read the error handlers"),
   ]);
+});
+
+test("inside a retry helper without options, a throw asks for the retry", async () => {
+  const api = external("api", createApi);
+  const f = () =>
+    pRetry(async () => {
+      try {
+        await api.send();
+      } catch (error) {
+        if (error.code !== "ECONNRESET") throw new AbortError(error);
+        throw error;
+      }
+    });
+  expect(await warningsOf(f)).toHaveLength(1);
 });
