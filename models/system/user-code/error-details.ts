@@ -54,7 +54,7 @@ export function aggregatedErrorsOf(error: Error): unknown[] {
   return Array.isArray(errors) ? errors : [];
 }
 
-/** Version 3 of Effect rejects with a wrapper, whose field with this key has the exception as its `defect`. */
+/** Effect 3 wraps an exception in a `FiberFailure`, and stores the original in `failure[EFFECT_CAUSE].defect`. */
 const EFFECT_CAUSE = Symbol.for("effect/Runtime/FiberFailure/Cause");
 
 /**

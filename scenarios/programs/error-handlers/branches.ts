@@ -53,7 +53,7 @@ export function mayRequest(code: Syntax, values: Values, depth = 0): boolean {
   });
 }
 
-/** Whether a node only logs or counts something, as `logger.warn(...)` and `metricOf(error)` do. An `await` of it or in its arguments may be a request. */
+/** Whether a node only logs or counts something, as `logger.warn(...)` and `metricOf(error)` do. A call that involves an `await` may make a request, so it does not count. */
 export function isReport(syntax: Syntax): boolean {
   const { node, parent } = syntax;
   if (node.type === "ExpressionStatement") return isReport(childOf(syntax, node.expression));

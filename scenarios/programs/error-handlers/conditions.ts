@@ -47,11 +47,14 @@ function branchOf({ node, parent }: Syntax, truth: boolean): readonly Node[] | u
   return holder.type === "IfStatement" ? statementsOf(branch as Statement | null) : [branch!];
 }
 
-/** Like `branchOf`, but continues after an `if` until a statement leaves the block. */
+/** Like `branchOf`, but if the branch is empty or only logs, it adds the statements after the `if`, up to the first that leaves the block. */
 function pathOf({ at, truth }: Step): readonly Node[] {
   const [holder, block] = [at.parent!.node, at.parent!.parent?.node];
   const branch = branchOf(at, truth);
-  const goesOn = branch && holder.type === "IfStatement" && block?.type === "BlockStatement";
+  const goesOn =
+    branch?.every((each) => isReport(childOf(at, each))) &&
+    holder.type === "IfStatement" &&
+    block?.type === "BlockStatement";
   const path = [...(branch ?? []), ...(goesOn ? block.body.slice(block.body.indexOf(holder) + 1) : [])];
   return path.slice(0, path.findIndex(isExit) + 1 || undefined);
 }

@@ -20,7 +20,7 @@ import { Values } from "./values.ts";
 
 export interface Handler {
   readonly code: Syntax;
-  /** Resolves the handler's names for the call that has failed. */
+  /** Finds the functions and constants that the handler's variables held during the failed call. */
   readonly values: Values;
   /** Whether the handler repeats the call, or belongs to a loop or a helper that can. */
   readonly mayRetry: boolean;
@@ -144,7 +144,7 @@ function retryOptionsOf(syntax: Syntax, values: Values): Syntax[] {
 
 /**
  * Returns the handlers around the user's frames of a call, innermost first, as far as they pass the error on. `test` is the stack trace
- * of the test, which may have built the objects of that code.
+ * of `checkEveryFault`. The test's file is searched too, because it may pass a retry policy to a constructor.
  */
 export function handlersOf(site: Site, files: SourceFiles, test: Site = {}): Handler[] {
   const framesOf = (each: Site): Syntax[] =>

@@ -1,6 +1,6 @@
 /** Follows an expression through variables, fields, modules and parameters to the functions and constants that it can stand for. */
 
-import type { Node } from "@babel/types";
+import type { Function as FunctionNode, Node } from "@babel/types";
 import { assignedIn, copiedToThisIn, declarationOf, ownContentsOf, resultsOf } from "./declarations.ts";
 import type { SourceFiles } from "./source-files.ts";
 import {
@@ -14,6 +14,7 @@ import {
   nameOf,
   nameOfFunction,
   type Syntax,
+  textOf,
   usedBy,
   withoutTypes,
 } from "./syntax.ts";
@@ -122,6 +123,7 @@ export class Values {
     if (node.type === "AssignmentPattern")
       return orElse(this.declaredBy(holder), () => this.resolve(childOf(holder, node.right)));
     if (node.type === "TSParameterProperty") return this.declaredBy(holder);
+    if (node.type === "RestElement" && isFunction(holder.parent!.node)) return this.declaredBy(holder);
     if (isFunction(node)) return this.argumentsOf(holder, (node.params as Node[]).indexOf(pattern!.node));
     return node.type.startsWith("Import") ? this.linkedBy(holder) : ["unknown"];
   }
@@ -137,6 +139,13 @@ export class Values {
     return preferring(calls, (call) => this.isRunning(call), isInRunningFunction).flatMap((call) => {
       const given = "arguments" in call.node ? call.node.arguments : [];
       if (given.slice(0, index + 1).some(({ type }) => type === "SpreadElement")) return "unknown";
+      if ((callee.node as FunctionNode).params[index]?.type === "RestElement")
+        return childOf(call, {
+          type: "ArrayExpression",
+          elements: given.slice(index),
+          start: call.node.start,
+          end: call.node.end,
+        } as Node);
       return given[index] === undefined ? "absent" : this.resolve(childOf(call, given[index]));
     });
   }
@@ -195,6 +204,25 @@ export class Values {
     if (body === undefined) return ["unknown"];
     // A class stands for its instances too, so that `this.constructor.codes` finds a static field.
     if (name === "constructor") return [object];
+    // If the project calls a method that replaces the field, the field can have either value.
+    const methods = childrenOf(body).filter(
+      (each) =>
+        !isConstructor(each.node) && textOf(each).includes(`this.${name} =`) && this.usesOf(each).length > 0,
+    );
+    const later = assignedIn(
+      methods.flatMap((each) => contentsOf(each)),
+      `this.${name}`,
+    );
+    const first = this.firstValueOf(object, body, name);
+    const isUnset = (each: Value): boolean =>
+      isSyntax(each) && /^(NullLiteral|Class(Private)?Property)$/.test(each.node.type);
+    return later.length === 0
+      ? first
+      : [...first.filter((each) => !isUnset(each)), ...later.flatMap((each) => this.resolve(each))];
+  }
+
+  /** Returns the value that a member has when the constructor of its class has ended. */
+  private firstValueOf(object: Syntax, body: Syntax, name: string): readonly Value[] {
     const initialiser = childrenOf(body).find((each) => isConstructor(each.node));
     const contents = initialiser ? ownContentsOf(initialiser) : [];
     const assigned = assignedIn(contents, `this.${name}`);
@@ -229,6 +257,8 @@ export class Values {
       return orElse(this.membersOf(this.resolve(childOf(member, argument)), name), () =>
         this.lastOf(members.slice(0, index), name),
       );
+    if ("kind" in member.node && member.node.kind === "get")
+      return resultsOf(member).flatMap((each) => this.resolve(each));
     return initializer ? this.resolve(childOf(member, initializer)) : [member];
   }
 

@@ -1,6 +1,6 @@
 /**
  * Calls `crypto.subtle` synchronously. Its promises settle only when the real event loop runs, which it cannot do during a run. A
- * worker thread has its own event loop, so it makes the call while this thread blocks. It also remembers random results.
+ * worker thread has its own event loop, so it makes the call while this thread blocks. It also caches random results, so that runs repeat.
  */
 
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
@@ -39,7 +39,10 @@ function serve(): void {
 
   function contentOf(value: unknown): unknown {
     if (value instanceof CryptoKey) return [value, KeyObject.from(value).export({ format: "jwk" })];
-    if (value instanceof KeyObject) return value.export({ format: "jwk" });
+    if (value instanceof KeyObject && value.type === "secret") return contentOf(value.export());
+    // Unlike JWK, PEM can hold keys for DSA and RSA-PSS.
+    if (value instanceof KeyObject)
+      return value.export({ format: "pem", type: value.type === "private" ? "pkcs8" : "spki" });
     // The options of `sign` contain the key.
     if (value?.constructor === Object) return Object.entries(value).map((entry) => entry.map(contentOf));
     // A message can be large, and `inspect` takes far longer for each byte than a hash does.

@@ -12,8 +12,19 @@ const nodeCrypto = process.getBuiltinModule("node:crypto");
 
 /** These functions use the thread pool if they get a callback. Each also has a synchronous form. */
 export const THREAD_POOL_NAMES: readonly string[] = [
-  ...["pbkdf2", "scrypt", "hkdf", "argon2", "sign", "verify", "encapsulate", "decapsulate", "diffieHellman"],
-  ...["generateKey", "generateKeyPair", "generatePrime", "checkPrime"],
+  "pbkdf2",
+  "scrypt",
+  "hkdf",
+  "argon2",
+  "sign",
+  "verify",
+  "encapsulate",
+  "decapsulate",
+  "diffieHellman",
+  "generateKey",
+  "generateKeyPair",
+  "generatePrime",
+  "checkPrime",
 ];
 
 /** These members of `crypto.subtle` do not use the thread pool. */
@@ -79,7 +90,7 @@ function withBuffers(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value as object).map(([name, each]) => [name, withBuffers(each)]));
 }
 
-/** Calls the synchronous form of a function of `node:crypto`. The worker makes a call whose result is random, because it remembers those. */
+/** Calls the synchronous form of a function of `node:crypto`. A random result comes from the worker thread, whose cache gives a repeated run the same bytes. */
 function resultOf(scope: Scope, name: string, given: unknown[]): unknown {
   const method = `${name}Sync` in nodeCrypto ? `${name}Sync` : name;
   const token = name === "sign" ? String(scope.random.uniform()) : tokenOf(scope, name, given);

@@ -225,6 +225,10 @@ const RANDOM = {
     subtle.exportKey("raw", await subtle.generateKey(HMAC, true, ["sign"])),
   ECDSA: () => signer(CURVE),
   "sign with a callback": async () => () => saved.sign("sha256", KEY, { key: ELLIPTIC.privateKey }),
+  async "sign with a key for RSA-PSS"() {
+    const { privateKey } = nodeCrypto.generateKeyPairSync("rsa-pss", { modulusLength: 1024 });
+    return () => saved.sign("sha256", KEY, privateKey);
+  },
   generateKeyPair: async () => async () => (await saved.generateKeyPair("ed25519", DER)).publicKey,
   generatePrime: async () => () => saved.generatePrime(64),
   randomBytes: async () => () => saved.randomBytes(16),

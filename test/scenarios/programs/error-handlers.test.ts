@@ -155,3 +155,16 @@ test("a builder that copies its own options in many methods is resolved", () => 
     new Builder({ isLost: ${TEST} });`;
   expect(wordsIn({ "pay.ts": text })).toEqual(["EPIPE"]);
 });
+
+test("a rest parameter is a list of constants", () => {
+  const top =
+    'const anyOf = (_, ...codes) => (e) => codes.includes(e.code);\nconst isLost = anyOf("name", "EPIPE");';
+  expect(wordsIn({ "pay.ts": `${top}\n${catching("isLost(e)")}` })).toEqual(["EPIPE"]);
+});
+
+test("a field gives no comparison if the project calls a method that replaces it", () => {
+  const text = `class Client { codes = ["EPIPE"]; use(codes) { this.codes = codes; }
+    async pay() { try { await send(); } catch (e) { if (this.codes.includes(e.code)) {} } } }`;
+  expect(wordsIn({ "pay.ts": text })).toEqual(["EPIPE"]);
+  expect(wordsIn({ "pay.ts": `${text}\nnew Client().use(["ETIMEDOUT"]);` })).toEqual([]);
+});

@@ -139,6 +139,15 @@ const PLACES = {
     `export class Client { constructor(parts) { Object.assign(this, parts); } static run = (client, error) => client.test(error);
     isLost(error) { return this.constructor.run(this, error); } }`,
   ],
+  getter: (test, top) => [
+    "new Client().isLost(error)",
+    `${top}\nclass Client { get isLost() { return (error) => ${test}; } }`,
+  ],
+  setter: (test, top) => [
+    "client.isLost(error)",
+    `${top}\nclass Client { isLost = null; use(test) { this.isLost = test; } }
+    const client = new Client();\nclient.use((error) => ${test});`,
+  ],
   factory: (test, top) => [
     "isLost(error)",
     `import { create } from "./barrel";\n${top}\nconst { isLost } = create({ test: (error) => ${test} });`,
@@ -235,6 +244,8 @@ const RETRIES = {
   reported: (test) =>
     `const logger = { warn() {} };
     for (let left = 2; left--; ) try { return await send(); } catch (error) { if (${test}) logger.warn(); logger.warn(${test}); if (error.status !== 429) break; react(); }`,
+  unawaited: (test) =>
+    `for (;;) try { return await send(); } catch (error) { if (${test}) void react(); throw error; }`,
   predicate: (test) =>
     `async function insist(attempt, when) { for (let left = 2; left--; ) try { return await attempt(); } catch (error) { if (!when(error)) throw error; react(); } }
     await insist(async () => {}, (error) => ${DECOY});\nawait insist(() => send(), (error) => ${test});`,
