@@ -1,6 +1,7 @@
 /** Tells from a handler's syntax where its tests of an error can lead. */
 
 import type { Node } from "@babel/types";
+import { initialValueOf } from "./declarations.ts";
 import {
   childOf,
   childrenOf,
@@ -33,7 +34,8 @@ function lastCallsOf(syntax: Syntax): Syntax[] {
   const { node } = syntax;
   if (/^(Conditional|Logical)Expression$/.test(node.type))
     return childrenOf(syntax).slice(1).flatMap(lastCallsOf);
-  return isCall(node) ? [syntax] : [];
+  const value = node.type === "Identifier" ? initialValueOf(syntax) : syntax;
+  return isCall(value?.node) ? [value!] : [];
 }
 
 /** Whether code can make a request, because it awaits something or returns the result of a call that can. */
@@ -49,7 +51,12 @@ export function mayRequest(code: Syntax, values: Values, depth = 0): boolean {
     const isResult =
       parent?.node.type === "ReturnStatement" ||
       (parent && isFunction(parent.node) && parent.node.body === node);
-    return node.type === "AwaitExpression" || (isResult && lastCallsOf(each).some(isRequest));
+    // A helper can start a request without returning its promise.
+    const isStarted =
+      depth > 0 &&
+      (parent?.node.type === "ExpressionStatement" || hasOperator(parent?.node ?? node, /^void$/)) &&
+      !isReport(each);
+    return node.type === "AwaitExpression" || ((isResult || isStarted) && lastCallsOf(each).some(isRequest));
   });
 }
 

@@ -143,8 +143,8 @@ function retryOptionsOf(syntax: Syntax, values: Values): Syntax[] {
 }
 
 /**
- * Returns the handlers around the user's frames of a call, innermost first, as far as they pass the error on. `test` is the stack trace
- * of `checkEveryFault`. The test's file is searched too, because it may pass a retry policy to a constructor.
+ * Returns the handlers around the user's frames of a call, innermost first, as far as they pass the error on.
+ * `test` locates the test's file, which may pass a retry policy to a constructor.
  */
 export function handlersOf(site: Site, files: SourceFiles, test: Site = {}): Handler[] {
   const framesOf = (each: Site): Syntax[] =>

@@ -212,6 +212,10 @@ const SINGLE_ATTEMPTS = {
   awaitedReport: (test) =>
     `async function reportLoss(error) { if (${test}) await react(); }
     try { await send(); } catch (error) { await reportLoss(error); }`,
+  returnedVariable: (test) =>
+    `function undo() { const reply = react(); return reply; }\nawait send().catch((error) => (${test}) && undo());`,
+  startedInHelper: (test) =>
+    `function undo() { void react(); }\nawait send().catch((error) => (${test}) && undo());`,
   saga: (test) =>
     `for (const step of [{ undoes: (error) => ${test} }]) try { await send(); } catch (error) { if (step.undoes(error)) await react(); }`,
   asyncHelper: (test) =>
