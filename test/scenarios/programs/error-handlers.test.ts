@@ -158,8 +158,8 @@ test("a builder that copies its own options in many methods is resolved", () => 
 
 test("a rest parameter is a list of constants", () => {
   const top =
-    'const anyOf = (_, ...codes) => (e) => codes.includes(e.code);\nconst isLost = anyOf("name", "EPIPE");';
-  expect(wordsIn({ "pay.ts": `${top}\n${catching("isLost(e)")}` })).toEqual(["EPIPE"]);
+    'const anyOf = (_, ...codes) => (e) => codes.includes(e.code);\nconst isLost = anyOf("name", "EPIPE", "ESOCKET");';
+  expect(wordsIn({ "pay.ts": `${top}\n${catching("isLost(e)")}` })).toEqual(["EPIPE", "ESOCKET"]);
 });
 
 test("a field gives no comparison if the project calls a method that replaces it", () => {
