@@ -14,6 +14,7 @@ import { TEST_COLLECTION } from "./collection-rounds.ts";
 import type { TestMemory } from "./fakes/identity/verdict.ts";
 import type { CallbackMemory } from "./fakes/node-callbacks.ts";
 import type { OverloadMemory } from "./fakes/overloads.ts";
+import type { RaceMemory } from "./races/referees.ts";
 import type { InjectedFault, TestFunctions, TestOptions } from "./types.ts";
 
 /** The DynamoDB store that workflows and `cluster.table` use. */
@@ -27,7 +28,7 @@ const ONLY_METHOD = ".Run";
 /** A name such as `Money.Charge` is a method, as in an application. Any other name is a function of its own. */
 export const methodOf = (name: string): string => (name.includes(".") ? name : name + ONLY_METHOD);
 
-export interface TestDeployment extends TestMemory, CallbackMemory, OverloadMemory {
+export interface TestDeployment extends TestMemory, CallbackMemory, OverloadMemory, RaceMemory {
   readonly functions: Functions;
   readonly options: TestOptions;
   readonly scenario: NightcoreBokiScenario;
@@ -53,6 +54,7 @@ export function deploymentOf(given: TestFunctions, options: TestOptions): TestDe
     options,
     scenario: load([], "the options of the test are invalid"),
     learnt: new Map(),
+    racers: new Map(),
     nameOf: (method) => names.get(method) ?? method,
     resolve(fault) {
       if (fault?.every !== undefined)

@@ -17,7 +17,7 @@ import { withObjectRemedies } from "./fakes/events/object-remedies.ts";
 import { KEEPS_DELAYS, type Remedies, withRemedies } from "./fakes/events/remedies.ts";
 import { serviceNames } from "./fakes/external.ts";
 import { GIVES_ORIGINALS, withHandedBackOriginals } from "./fakes/handed-back.ts";
-import type { Bypass } from "./fakes/identity/callbacks.ts";
+import { type Bypass, NO_BYPASS } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
 import { isIgnored, mistakenIn, stuckIn } from "./fakes/node-callbacks.ts";
 import { overloadsIn } from "./fakes/overloads.ts";
@@ -25,6 +25,7 @@ import { withServices } from "./fakes/services.ts";
 import type { ExpectedErrors } from "./fakes/timeouts/expected-errors.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state/abandoned-calls.ts";
 import { IdPools, POOL_CONFIRMATIONS, renewsPools } from "./module-state/id-pools.ts";
+import { type RacedRun, withLibraryRaces } from "./races/library-races.ts";
 import type { Schedule } from "./schedule.ts";
 import { SimulatedCluster } from "./simulated-cluster.ts";
 import type { Cluster } from "./types.ts";
@@ -32,8 +33,7 @@ import type { WaitEnds } from "./waits.ts";
 
 export type Body = (cluster: Cluster) => unknown;
 
-export interface Run extends RunWithWrappers {
-  readonly schedule: Schedule;
+export interface Run extends RunWithWrappers, RacedRun {
   readonly monitor: OperationMonitor;
   /** The time at which the body began. */
   readonly startNanos: Nanos;
@@ -113,6 +113,24 @@ export function runBody(
   body: Body,
   schedule: Schedule,
   workMax = Infinity,
+): Promise<Run> {
+  // A probe's run is artificial, so the test must learn nothing else from it.
+  const runProbe = (probing: Schedule): Promise<unknown> =>
+    inSandbox(() =>
+      attempt({ ...deployment, learnt: new Map(deployment.learnt) }, body, probing, workMax, NO_BYPASS),
+    );
+  return withLibraryRaces(
+    () => runWithCorrections(deployment, body, schedule, workMax),
+    runProbe,
+    deployment,
+  );
+}
+
+function runWithCorrections(
+  deployment: TestDeployment,
+  body: Body,
+  schedule: Schedule,
+  workMax: number,
 ): Promise<Run> {
   const { learnt, options } = deployment;
   const isDisturbed = schedule.faults.length > 0 || schedule.hasDelays;
@@ -316,6 +334,7 @@ function attempt(
       reordering: services.order.reordering,
       overtaker: services.order.overtaker,
       toleratedError: isUndisturbed ? [...callErrors.values()].find(Boolean) : undefined,
+      leftover: cluster.referees.leftover,
       hasHandedBack: !services.handedBack.isEmpty,
       hasWatched: services.escapes?.hasWatched ?? false,
       unfoundedWarnings: services.escapes?.unfoundedWarnings ?? [],

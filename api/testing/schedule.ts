@@ -9,6 +9,7 @@ import {
   TEST_FAULTS,
 } from "../../models/system/operations/faults.ts";
 import { methodOf, type TestDeployment } from "./deployment.ts";
+import type { Probe } from "./races/referees.ts";
 import type { WaitEnds } from "./waits.ts";
 
 export interface Schedule {
@@ -47,6 +48,8 @@ export interface Schedule {
   readonly watchesEscapes?: boolean;
   /** The method of a fake whose timeouts get the `TypeError` of `fetch`. Such a run only decides a warning, and has no replay string. */
   readonly failsLikeFetch?: string;
+  /** Set for a run that only examines a possible race. Such a run has no replay string. */
+  readonly probe?: Probe;
 }
 
 /** For example `seed 1, crash after order#1.6`: a crash after request 6 of the first execution of `order`. */

@@ -3,6 +3,7 @@
 import { hasRestarter } from "../../models/applications/hosting/restarter.ts";
 import { withFunctions } from "../../models/applications/program-registry.ts";
 import { RESTARTS_COUNTER } from "../../models/applications/program-requests.ts";
+import type { Scope } from "../../models/async/scope.ts";
 import { nanosIn } from "../../models/async/timers.ts";
 import type { FunctionRequest } from "../../models/functions/requests.ts";
 import { startNightcoreBoki } from "../../models/nightcore-boki/start.ts";
@@ -24,6 +25,7 @@ import { suspendHeartbeats } from "./heartbeats.ts";
 import { fillTables, resolveKeys } from "./initial-tables.ts";
 import { LeftTimers } from "./module-state/left-timers.ts";
 import type { Outage } from "./outages.ts";
+import { Referees } from "./races/referees.ts";
 import { Restarts } from "./restarts.ts";
 import type { Schedule } from "./schedule.ts";
 import type { Activity } from "./settle.ts";
@@ -54,6 +56,7 @@ export class SimulatedCluster implements Activity {
   readonly restarts: Restarts;
   readonly services: Services;
   readonly leftTimers: LeftTimers;
+  readonly referees: Referees;
   readonly waits: Waits;
   /** Whether the body has made a call, outside `withoutFaults`, while an earlier one or its background work was in progress. */
   hasConcurrentCalls = false;
@@ -133,7 +136,12 @@ export class SimulatedCluster implements Activity {
     });
     this.restarts = new Restarts(simulation, this.monitor.trace!, workflows, () => this.faults.isDisturbed);
     this.services = new Services(simulation, this.monitor, deployment.learnt, schedule);
-    this.monitor.trace!.allowsBackgroundWork = options.allowsBackgroundWork === true;
+    this.referees = new Referees(deployment, schedule.probe);
+    this.monitor.trace!.onCodeStart = (call) => {
+      const scope = call.scope as Scope;
+      scope.allowsBackgroundWork = options.allowsBackgroundWork === true;
+      scope.referee = this.referees.refereeOf(call, scope);
+    };
     this.leftTimers = new LeftTimers(simulation, this.monitor.trace!, options.keepsTimers, (timer) =>
       this.services.timerHints.has(timer),
     );

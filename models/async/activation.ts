@@ -37,7 +37,7 @@ export function* activate(
   const traced = tracedCall();
   if (traced !== undefined) {
     traced.scope = scope;
-    scope.allowsBackgroundWork = traced.trace.allowsBackgroundWork;
+    traced.trace.onCodeStart?.(traced);
   }
   let end: Outcome | undefined;
   activation.drive(root(activation), (outcome) => {

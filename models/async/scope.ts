@@ -60,7 +60,7 @@ export function switchScope(scope: Scope | undefined): void {
 }
 
 /** An operation whose promise the code has received. */
-interface Promised {
+export interface Promised {
   readonly name: string;
   readonly site: Site;
   isAwaited: boolean;
@@ -69,6 +69,16 @@ interface Promised {
   isRaced?: true;
   /** Whether the code had got a result from Node's thread pool before it started the operation. */
   readonly followsThreadPool: boolean;
+}
+
+/** Lets a test find out whether an operation that outlasts its function is the loser of a race (api/testing/races/). */
+export interface Referee {
+  noteStart(promised: Promised): void;
+  /** Called when an operation has ended. Returns whether the code gets its result. */
+  delivers(promised: Promised): boolean;
+  noteWakeUp(): void;
+  /** Called when the code has returned without waiting for an operation. Returns whether that is allowed. */
+  excuses(promised: Promised): boolean;
 }
 
 /** A promise that notices whether anything waits for it. `await` calls `then`, because this is a subclass. */
@@ -116,6 +126,7 @@ export class Scope {
   mayAbandon = false;
   /** Whether a test has declared that the code may return while a helper is waiting for an operation. */
   allowsBackgroundWork = false;
+  referee: Referee | undefined;
   /** The latest operation, which locates a mistake that has no line of its own. */
   latest: Site = {};
   /** The number of operations that have ended. */
@@ -184,6 +195,7 @@ export class Scope {
 
   /** Call it when a timer or a sleep has ended. If the code was waiting for more, this may have been a timeout. */
   noteWakeUp(): void {
+    this.referee?.noteWakeUp();
     this.mayAbandon ||=
       this.timers.nextNanos !== undefined || [...this.unfinished].some(({ isSettled }) => !isSettled);
   }
@@ -312,12 +324,14 @@ export class Scope {
     };
     if (!isOptional) this.unfinished.add(promised);
     this.latest = site;
+    this.referee?.noteStart(promised);
     let settle!: (outcome: Outcome) => void;
     const promise = WatchedPromise.of<Value>(promised, (resolve, reject) => {
       this.wasConcurrent ||= this.isWaiting || this.timers.nextNanos !== undefined;
       this.rejections.add(reject);
       settle = (outcome) =>
         this.post(() => {
+          if (this.referee?.delivers(promised) === false) return;
           promised.isSettled = true;
           this.rejections.delete(reject);
           this.settled++;
@@ -342,7 +356,7 @@ export class Scope {
     const isDeliberate = this.mayAbandon || this.allowsBackgroundWork;
     const mayLeave = isDeliberate || this.races.length > 0;
     const left = [...this.unfinished].filter(
-      ({ isAwaited, isSettled }) => !isAwaited || !(isSettled || mayLeave),
+      (each) => !each.isAwaited || !(each.isSettled || mayLeave || this.referee?.excuses(each)),
     );
     this.hasLeftOperation = left.length > 0;
     const forgotten = left.filter(({ followsThreadPool }) => kind === "body" || !followsThreadPool);
@@ -353,13 +367,14 @@ export class Scope {
       this.misuse(`never awaits ${ignored.name}(...); add the missing "await"`, ignored.site);
     else if (open !== undefined)
       this.misuse(
-        `returned while ${open.name}(...) was still running; add the missing "await" to the code that calls it. To abandon background work or the loser of a library's race, return Promise.race([result]), or set the option allowsBackgroundWork, which applies to the functions of a test`,
+        `returned while ${open.name}(...) was still running; add the missing "await" to the code that calls it. To abandon background work or the loser of a race on purpose, return Promise.race([result]), or set the option allowsBackgroundWork, which applies to the functions of a test`,
         open.site,
       );
   }
 
   /** A library such as middy races each handler against a deadline, which does not show that the user has abandoned an operation on purpose. */
   private leftAfterLibraryRace(): Promised | undefined {
+    if (this.races.length === 0) return undefined;
     const open = this.unfinished.values().find(({ isSettled, isRaced }) => !isSettled && !isRaced);
     return open && this.races.every((site) => isOfLibrary(outsideFilesOf(site)[0] ?? "")) ? open : undefined;
   }

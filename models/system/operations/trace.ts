@@ -55,8 +55,8 @@ export class OperationTrace {
   readonly clock: { readonly nowNanos: Nanos };
   /** The user's operation that made each request. */
   readonly owners = new WeakMap<object, TracedOperation>();
-  /** Whether async functions may return while a helper is waiting for an operation. */
-  allowsBackgroundWork = false;
+  /** Called before the async code of an execution starts, when the call has its `scope`. */
+  onCodeStart: ((call: TracedCall) => void) | undefined;
   /** Called when the async code of an execution ends, and again when the execution itself ends. */
   onCodeEnd: ((call: TracedCall) => void) | undefined;
   private readonly calls = new Map<string, TracedCall>();
@@ -113,6 +113,8 @@ export class TracedCall {
   lastOwner: TracedOperation | undefined;
   /** Has the number of the execution's latest request. The worker keeps updating this object. */
   latest: OperationPoint | undefined;
+  /** The stack trace of the latest operation. It is undefined if the trace was full. */
+  latestSite: Site | undefined;
   /** The steps that a workflow has begun. Undefined in a callee that is part of a transaction. */
   steps: number | undefined;
   /** The address of the process that runs it. */
@@ -153,6 +155,7 @@ export class TracedCall {
 
   /** Records that the user's code calls an operation now. Returns undefined if the trace is full. */
   operation(name: string, given: readonly unknown[], site?: Site): TracedOperation | undefined {
+    this.latestSite = undefined;
     if (!this.trace.hasRoom()) return undefined;
     const shown = given.map(showArgument).join(", ");
     const operation = {
@@ -162,6 +165,7 @@ export class TracedCall {
       site: site ?? captureSite(),
       outcome: undefined,
     } as const;
+    this.latestSite = operation.site;
     this.add(operation);
     return operation;
   }
