@@ -17,7 +17,7 @@ import type { Run } from "./run.ts";
 import { formatSchedule } from "./schedule.ts";
 
 const STATE_SURVIVES =
-  "Variables outside the functions and the body keep their values between runs, and also survive a simulated crash. Keep state in the log or a store, and reset the test's own variables at the start of the body. Create a fake with external(...). If a library keeps state in its module, such as a counter or a pool of random numbers, create its instance inside the function, or use crypto.randomUUID().";
+  "Variables outside the functions and the body keep their values between runs, and also survive a simulated crash. Keep state in the log or a store, and reset the test's own variables at the start of the body. Create a fake with external(...). If a library keeps state in its module, such as a counter or a pool of random numbers, create its instance inside the function, or use crypto.randomUUID(). A library such as lodash saves the real Math.random when it loads, so call Math.random yourself.";
 
 const LONG_FAULT =
   'A real process can pause for longer than any deadline or lease. If you assume a limit, set it with the option stall, such as { stall: "5s" }.';

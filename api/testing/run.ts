@@ -19,9 +19,11 @@ import { serviceNames } from "./fakes/external.ts";
 import { GIVES_ORIGINALS, withHandedBackOriginals } from "./fakes/handed-back.ts";
 import { type Bypass, NO_BYPASS } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
+import type { SynchronousCall } from "./fakes/mocks/awaited-stubs.ts";
+import { installedMockWarning } from "./fakes/mocks/installed-mocks.ts";
 import { isIgnored, mistakenIn, stuckIn } from "./fakes/node-callbacks.ts";
 import { overloadsIn } from "./fakes/overloads.ts";
-import { withServices } from "./fakes/services.ts";
+import { type Services, withServices } from "./fakes/services.ts";
 import type { ExpectedErrors } from "./fakes/timeouts/expected-errors.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state/abandoned-calls.ts";
 import { IdPools, POOL_CONFIRMATIONS, renewsPools } from "./module-state/id-pools.ts";
@@ -46,6 +48,8 @@ export interface Run extends RunWithWrappers, RacedRun {
   readonly needsV4: boolean;
   readonly hasReordered: boolean;
   readonly cautions: readonly string[];
+  /** Omits the services that have only synchronous methods, which `doubts` names. */
+  readonly synchronousCalls: readonly SynchronousCall[];
   readonly expectedErrors: ExpectedErrors;
   readonly hasConcurrentCalls: boolean;
   /** Whether the body passed before a long fault or a late request had had its effect. */
@@ -71,9 +75,9 @@ export interface Run extends RunWithWrappers, RacedRun {
   readonly remedies: Remedies;
   /** See `CopiedEmitters`. */
   readonly lostSubscriptions: readonly string[];
-  /** The warnings of `Fills`, `CallOrder`, `ContextReads` and `LeftTimers`. */
+  /** The warnings of `Fills`, `CallOrder`, `ContextReads`, `LostSetups` and `LeftTimers`. */
   readonly guesses: readonly string[];
-  /** The warnings of `ContextReads` and the hints of `TimerHints` and `LeftTimers`, which may explain a failure. */
+  /** The warnings of `ContextReads` and `LostSetups`, and the hints of `TimerHints` and `LeftTimers`, which may explain a failure. */
   readonly hints: readonly string[];
   /** Describes the bugs that have failed only a call, because they were inside an `AggregateError`, and each missing `await` that causes only a warning. */
   readonly hiddenBugs: readonly string[];
@@ -313,18 +317,26 @@ function attempt(
       sawWrapper: services.callbacks.sawWrapper,
       interruptedFake,
       warnings: [...services.warnings],
-      cautions: [...services.cautions],
+      cautions: [...services.cautions, ...(isUndisturbed ? bypassedIn(services) : [])],
+      synchronousCalls: [...services.synchronousCalls.values()].filter(
+        ({ service }) => services.hasOperations.get(service) !== false,
+      ),
       expectedErrors: services.expectedErrors,
       hasConcurrentCalls: cluster.hasConcurrentCalls,
       mayVary,
       omission,
       remedies: services.remedies,
       lostSubscriptions: [...lostSubscriptions],
-      guesses: [services.fills, services.order, services.contextReads, cluster.leftTimers].flatMap(
-        ({ warnings }) => [...warnings.values()],
-      ),
+      guesses: [
+        services.fills,
+        services.order,
+        services.contextReads,
+        services.lostSetups,
+        cluster.leftTimers,
+      ].flatMap(({ warnings }) => [...warnings.values()]),
       hints: [
         ...services.contextReads.warnings.values(),
+        ...services.lostSetups.warnings.values(),
         ...services.timerHints.hintsAt(running.simulation.nowNanos, services.inherited),
         ...cluster.leftTimers.hints,
         ...services.threadPoolHints,
@@ -365,6 +377,11 @@ function onlySynchronous(service: string, startersOfWork: ReadonlyMap<string, st
       : `These start asynchronous work without returning a promise: ${methods.join(", ")}. Give the fake an async method that makes such a call and waits for its result.`;
   return `The functions called only synchronous methods of external("${service}", ...), which get no faults. ${advice}`;
 }
+
+const bypassedIn = ({ created, hasOperations }: Services): string[] =>
+  [...created].flatMap(([name, create]) =>
+    hasOperations.has(name) ? [] : installedMockWarning(name, create),
+  );
 
 function hiddenBugOf({ who, hiddenBug }: Scope): string[] {
   if (!isError(hiddenBug)) return [];

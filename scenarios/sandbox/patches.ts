@@ -9,7 +9,7 @@ export type AnyFunction = (...given: any[]) => unknown;
 /** A built-in module: its CommonJS exports, and its bindings as an ES module. */
 export type Builtin = readonly [exports: object, bindings: object];
 
-type Simulated = (scope: Scope, given: Parameters<AnyFunction>, real: AnyFunction) => unknown;
+export type Simulated = (scope: Scope, given: Parameters<AnyFunction>, real: AnyFunction) => unknown;
 
 export class Patches {
   private readonly undo: (() => void)[] = [];

@@ -2,9 +2,11 @@
 
 import nodeCrypto from "node:crypto";
 import { runningScope, type Scope } from "../../models/async/scope.ts";
+import { isMock } from "../../models/system/user-code/members.ts";
 import { captureSite } from "../../models/system/user-code/source-line.ts";
+import { warnOnce } from "../../models/system/user-code/warn-once.ts";
 import { MILLISECOND, SECOND } from "../../sim/units.ts";
-import type { AnyFunction, Patches } from "./patches.ts";
+import type { AnyFunction, Patches, Simulated } from "./patches.ts";
 
 /** The date at virtual time 0. */
 const EPOCH_MILLIS = Date.UTC(2025, 0, 1);
@@ -143,19 +145,29 @@ export const CRYPTO_NAMES: readonly string[] = [
   "randomInt",
 ];
 
+const ignoredMock = (name: string): string =>
+  `A run replaces ${name}, so simulated code does not call the mock or spy that was installed before the run. Install it in the test's body.`;
+
 export function simulateRandomness(patches: Patches): void {
-  patches.simulate(Math, "random", ({ random }) => random.uniform());
-  patches.simulate(nodeCrypto.webcrypto, "randomUUID", uuidOf);
-  patches.simulate(nodeCrypto.webcrypto, "getRandomValues", (scope, [view]) => fill(scope, view));
-  patches.simulate(nodeCrypto, "randomUUID", uuidOf);
+  function simulate(owner: object, name: string, simulated: Simulated): void {
+    const isMocked = isMock(Reflect.get(owner, name));
+    patches.simulate(owner, name, (scope, given, real) => {
+      if (isMocked) warnOnce(`a mock of ${name}`, () => ignoredMock(owner === Math ? "Math.random" : name));
+      return simulated(scope, given, real);
+    });
+  }
+  simulate(Math, "random", ({ random }) => random.uniform());
+  simulate(nodeCrypto.webcrypto, "randomUUID", uuidOf);
+  simulate(nodeCrypto.webcrypto, "getRandomValues", (scope, [view]) => fill(scope, view));
+  simulate(nodeCrypto, "randomUUID", uuidOf);
   // Node.js 26.0 has no `randomUUIDv7`.
-  if ("randomUUIDv7" in nodeCrypto) patches.simulate(nodeCrypto, "randomUUIDv7", timedUuidOf);
-  patches.simulate(nodeCrypto, "randomBytes", (scope, [size, callback]) => {
+  if ("randomUUIDv7" in nodeCrypto) simulate(nodeCrypto, "randomUUIDv7", timedUuidOf);
+  simulate(nodeCrypto, "randomBytes", (scope, [size, callback]) => {
     const bytes = fill(scope, Buffer.alloc(size));
     return callback === undefined ? bytes : scope.post(() => callback(null, bytes));
   });
   patches.simulateUnlessMocked(nodeCrypto, "randomFill", randomFill, fillWithCallback);
-  patches.simulate(nodeCrypto, "randomInt", (scope, given) => {
+  simulate(nodeCrypto, "randomInt", (scope, given) => {
     const [max, min = 0] = given.filter((each) => typeof each === "number").reverse() as [number, number?];
     const value = min + Math.floor(scope.random.uniform() * (max - min));
     return typeof given.at(-1) === "function" ? scope.post(() => given.at(-1)(undefined, value)) : value;

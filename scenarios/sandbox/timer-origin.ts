@@ -7,8 +7,8 @@ import type { Scope } from "../../models/async/scope.ts";
 import { tracedCall } from "../../models/system/operations/trace.ts";
 import {
   captureSite,
-  isOfLibrary,
   outsideFilesOf,
+  packageOf,
   type Site,
   sourceLineOf,
 } from "../../models/system/user-code/source-line.ts";
@@ -49,7 +49,7 @@ export class TimerOrigin {
     const lines = String(this.site.stack).split("\n");
     const setter = lines.findIndex((stack) => outsideFilesOf({ stack }).length > 0);
     const [file = ""] = outsideFilesOf(this.site);
-    const library = isOfLibrary(file) ? /.*\/node_modules\/((@[^/]+\/)?[^/]+)/.exec(file)?.[1] : undefined;
+    const library = packageOf(file);
     return (this.facts = {
       library,
       isInExecutor: lines.slice(0, setter + 2).some((line) => line.includes("at new Promise ")),

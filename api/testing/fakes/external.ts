@@ -5,6 +5,7 @@ import { showValue } from "../../../models/system/operations/show-value.ts";
 import { expectServiceOptions } from "../options.ts";
 import type { ExternalOptions } from "../types.ts";
 import { declaredConnection } from "./connections.ts";
+import { noteSinonStubs, watchingGlobalFetch } from "./mocks/installed-mocks.ts";
 import { currentServices, oncePerRun } from "./services.ts";
 import { isFunction, isObject, isPromise } from "./shapes.ts";
 import { standIn } from "./stand-in.ts";
@@ -36,11 +37,15 @@ export function external<Fake extends object>(
     hasRun ||= services !== undefined;
     services?.stored.watchPromises(services.scope);
     const inRun = (): unknown => (runningActivation() ? services!.inherited.inheritFrom(create) : create());
-    const fake = services ? services.stored.inFake(inRun, undefined) : createdOutsideRun(create);
+    const fake = watchingGlobalFetch(create, () =>
+      services ? services.stored.inFake(inRun, undefined) : createdOutsideRun(create),
+    );
     if (!isObject(fake) || isPromise(fake))
       throw new TypeError(
         `the function of external("${name}", ...) must return the fake, but it returned ${isPromise(fake) ? "a promise" : showValue(fake)}`,
       );
+    noteSinonStubs(create, fake);
+    services?.created.set(name, create);
     return fake;
   });
   let isCallable = false;

@@ -5,6 +5,7 @@
  */
 
 import { type Scope, WatchedPromise } from "../../../models/async/scope.ts";
+import { isMock } from "../../../models/system/user-code/members.ts";
 import { framesOfUser, type Site } from "../../../models/system/user-code/source-line.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { isObject, type Method } from "./shapes.ts";
@@ -61,9 +62,6 @@ export const hasSynchronousOverloads = (learnt: Learnt): boolean =>
   [...learnt.keys()].some(
     (key) => key.endsWith(IS_SEPARATE) && !learnt.has(key.slice(0, -IS_SEPARATE.length)),
   );
-
-const isMock = (method: Method): boolean =>
-  ["mock", "isSinonProxy"].some((key) => Object.hasOwn(method, key));
 
 /** Returns the keys to add to `TestDeployment.learnt` for the calls that a run may wrongly have made operations. */
 export function overloadsIn(

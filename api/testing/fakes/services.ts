@@ -37,6 +37,8 @@ import type { Handling } from "./identity/method-source.ts";
 import { ReturnedCallbacks } from "./identity/returned.ts";
 import { StoredWrappers } from "./identity/stored-wrappers.ts";
 import { Members } from "./members.ts";
+import type { SynchronousCall } from "./mocks/awaited-stubs.ts";
+import { LostSetups } from "./mocks/lost-setups.ts";
 import type { CallWithCallback } from "./node-callbacks.ts";
 import type { PredictedCall } from "./overloads.ts";
 import { isConsumed, isUntouched, type Method, partsIn } from "./shapes.ts";
@@ -181,6 +183,10 @@ export class Services {
   readonly expectedErrors: ExpectedErrors;
   /** See `Schedule`. */
   readonly failsLikeFetch: string | undefined;
+  readonly synchronousCalls: Map<string, SynchronousCall> = new Map();
+  readonly lostSetups: LostSetups = new LostSetups();
+  /** For each service whose fake this run has created, the function that creates it. */
+  readonly created: Map<string, object> = new Map();
   /** The synchronous methods that have started asynchronous work, each with its service. */
   readonly startersOfWork: Map<string, string> = new Map();
   /** The number of the fakes' methods that have begun and not ended. */

@@ -4,6 +4,7 @@ import { inspect, promisify } from "node:util";
 import { runningActivation } from "../../../models/async/activation.ts";
 import { runningScope } from "../../../models/async/scope.ts";
 import { handles } from "../../../models/system/operations/show-value.ts";
+import { isMock } from "../../../models/system/user-code/members.ts";
 import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
@@ -18,6 +19,8 @@ import type { ObjectRemedy } from "./events/object-remedies.ts";
 import { CONSTRUCTORS } from "./events/remedies.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
 import { noticeMisreads } from "./misreads.ts";
+import { watchingGlobalFetch } from "./mocks/installed-mocks.ts";
+import { isConfiguring, noteEarlySetup } from "./mocks/lost-setups.ts";
 import { CallbackStyle, callsBackEntry, noteCall, noticingHandler } from "./node-callbacks.ts";
 import { FRAMES, Operation } from "./operation.ts";
 import { entryOfCall } from "./overloads.ts";
@@ -64,6 +67,7 @@ import {
   isStreamReader,
   isThenable,
   type Method,
+  methodsOf,
   offers,
   PROMISE_METHODS,
   partsIn,
@@ -109,6 +113,7 @@ export function standIn(
       },
       get: function trap(_, key) {
         part.noteUse?.();
+        if (isCallable && isConfiguring(key)) noteSetup(part, current());
         if (uncheckedStubs.delete(key)) return Reflect.get(current(), key);
         if (!fields?.has(key)) beforeReading(part, key);
         const member = fields?.has(key) ? fields.get(key) : memberOf(part, key);
@@ -140,6 +145,7 @@ export function standIn(
       defineProperty(_, key, member) {
         if (isFunction(member.value) && Object.hasOwn(member.value, "isSinonProxy")) uncheckedStubs.add(key);
         if (!("value" in member)) return Reflect.defineProperty(current(), key, member);
+        noteSetup({ ...part, name: `${part.name}.${String(key)}` }, member.value);
         return storeMember(part, key, member.value, (value) =>
           Reflect.defineProperty(current(), key, { ...member, value }),
         );
@@ -170,6 +176,13 @@ export function standIn(
     ),
   );
   return proxy;
+}
+
+function noteSetup(part: Part, member: unknown): void {
+  if (!isMock(member)) return;
+  const services = currentServices();
+  if (services === undefined) noteEarlySetup(part, member);
+  else services.lostSetups.noteSetup(part);
 }
 
 function noteBorrowing({ name, current }: Part, trap: AnyFunction, key?: PropertyKey): void {
@@ -448,6 +461,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
       `${name}(...) belongs to external(...), which works only in runOnce and checkEveryFault`,
     );
   services.stored.isOutdated = true;
+  services.lostSetups.noteCall(part, current);
   services.returned.noteCalled(current() as Method);
   if (part.isIndirect && !services.usesV3()) return direct();
   const { learnt, hasOperations } = services;
@@ -503,6 +517,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
   }
   if (!part.isIndirect && !hasOperations.has(service)) hasOperations.set(service, false);
   const { escapes } = services;
+  const isMocked = isMock(current());
   const { result, startsWork, startsOwnWork, timers } = callingSynchronously(part, passed, () =>
     services.watcher.call(
       escapes ? () => escapes.call(name, current() as Method, owner(), given, direct) : direct,
@@ -524,11 +539,25 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     services.startersOfWork.set(name, service);
     services.timerHints.noteSet(name, timers);
   }
+  if (!startsWork && !isNodeStyle) noteSynchronous(part, result, isMocked, services);
   const signals = [...(part.signals ?? []), ...signalsAmong(passed, part.obeysSignals)];
   const handle = { ...resultOf(part), signals, current: oncePerRun(direct, result) };
   return isThenable(result)
     ? standIn({ ...handle, origin: { given, site: captureSite(FRAMES) } })
     : exposed(handle);
+}
+
+/** Code often awaits a handle, or a method of a handle such as `release`, without need. Only a mock's call counts for the latter. */
+function noteSynchronous(
+  { name, service }: Part,
+  result: unknown,
+  isMocked: boolean,
+  services: Services,
+): void {
+  if (services.synchronousCalls.has(name) || (name.includes("()") && !isMocked)) return;
+  if (isObject(result) && (isProxy(result) || (!isBuiltIn(result) && methodsOf(result).length > 0))) return;
+  const isBareMock = result === undefined && isMocked;
+  services.synchronousCalls.set(name, { name, service, site: captureSite(FRAMES), isBareMock });
 }
 
 /** Whether a fake's own operation is using a handle that a function has given to it, or that it may have found in an async context. */
@@ -545,7 +574,8 @@ function continuesOperation(
 }
 
 function callOutsideFunctions(part: Part, given: readonly unknown[], call: () => unknown): unknown {
-  const [{ result, isHandled }, services] = [noticingHandler(call, given), currentServices()];
+  const { result, isHandled } = watchingGlobalFetch(part.create, () => noticingHandler(call, given));
+  const services = currentServices();
   // A module may keep a handle such as `db.collection("users")`, so each run repeats the call.
   const handle = { ...resultOf(part), current: oncePerRun(call, result) };
   if (!isThenable(result)) return exposed(handle);

@@ -27,3 +27,7 @@ export function inheritedNames(value: object): string[] {
 /** Describes a class that was passed in place of an instance. */
 export const classWithoutNew = ({ name }: { readonly name: unknown }): string =>
   `${typeof name === "string" && /^[A-Z]/.test(name) ? `the class ${name}` : "a class"}; create an instance with new`;
+
+/** Whether a value is a mock or a spy of Vitest, Jest or Sinon. */
+export const isMock = (value: unknown): boolean =>
+  typeof value === "function" && ["mock", "isSinonProxy"].some((key) => Object.hasOwn(value, key));

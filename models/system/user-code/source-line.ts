@@ -54,6 +54,8 @@ function isOwn(file: string): boolean {
 }
 
 export const isOfLibrary = (file: string): boolean => file.includes("/node_modules/");
+export const packageOf = (file: string): string | undefined =>
+  /.*\/node_modules\/((@[^/]+\/)?[^/]+)/.exec(file)?.[1];
 export const isOutside = (file: string): boolean => !file.startsWith("node:") && !isOwn(file);
 export const isOfUser = (file: string): boolean => isOutside(file) && !isOfLibrary(file);
 

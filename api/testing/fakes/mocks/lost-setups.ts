@@ -1,0 +1,45 @@
+/** Warns if a test has configured a fake's mock outside a run, as in `beforeEach`. The next run has a new fake without that configuration. */
+
+import { captureSite, sourceLineOf } from "../../../../models/system/user-code/source-line.ts";
+
+/** The methods with which Vitest, Jest and Sinon give a mock its behaviour. */
+const CONFIGURING =
+  /^(mock(Implementation|Return|Resolved|Rejected|Throw)\w*|calledWith|returns|resolves|rejects|throws|callsFake|withArgs|on\w*Call)$/;
+
+export const isConfiguring = (key: PropertyKey): boolean => typeof key === "string" && CONFIGURING.test(key);
+
+interface Member {
+  readonly name: string;
+  /** The function that creates the member's fake. */
+  readonly create: object;
+}
+
+/** For each fake, the latest mock of each name that code has configured between runs. */
+const setups = new WeakMap<
+  object,
+  Map<string, { readonly mock: unknown; readonly line: string | undefined }>
+>();
+
+export function noteEarlySetup({ name, create }: Member, mock: unknown): void {
+  setups.getOrInsert(create, new Map()).set(name, { mock, line: sourceLineOf(captureSite()) });
+}
+
+export class LostSetups {
+  readonly warnings: Map<string, string> = new Map();
+  /** The names of the mocks that the test has configured again in this run. */
+  private readonly renewed = new Set<string>();
+
+  noteSetup({ name }: Member): void {
+    this.renewed.add(name);
+  }
+
+  noteCall({ name, create }: Member, current: () => unknown): void {
+    const setup = setups.get(create)?.get(name);
+    // `create` may give every fake the same mock.
+    if (setup === undefined || this.renewed.has(name) || setup.mock === current()) return;
+    this.warnings.set(
+      name,
+      `The test configured ${name} outside a run${setup.line ? ` in ${setup.line}` : ""}, which has no effect, because each run gets a new fake. Configure the mock in the function that you give to external, or at the start of the test's body.`,
+    );
+  }
+}
