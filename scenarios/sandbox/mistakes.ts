@@ -7,12 +7,11 @@ import { lostListeners } from "../../models/system/user-code/error-details.ts";
 import {
   captureSite,
   framesOfUser,
-  isOfUser,
   outsideFilesOf,
-  packageOf,
   type Site,
 } from "../../models/system/user-code/source-line.ts";
 import type { AnyFunction, Patches } from "./patches.ts";
+import { FRAMES, reportIo, withStreamSite } from "./real-io.ts";
 import { clearRealTimers, simulateRealTimer } from "./saved-timers.ts";
 
 /** The types of Node's resources. */
@@ -21,32 +20,6 @@ const REAL_IO =
 /** These also exist during synchronous calls, so they only locate code that later turns out to be stuck. */
 const THREAD_POOL = /^(ZLIB|\w+REQUEST)$/;
 const REAL_TIMER = /^(Timeout|Immediate)$/;
-/** Node's own frames come before the user's. */
-const FRAMES = 50;
-
-const IO_REMEDY = "use the operations of bokisim, or a fake";
-/** These packages start I/O although a test expects none from them. */
-const IO_REMEDIES: readonly (readonly [packages: RegExp, remedy: string])[] = [
-  [
-    /^(msw|nock|@mswjs\/)/,
-    "msw and nock intercept requests at a socket, so wrap an async function in external(...), and use that as fetch. With msw, it can return getResponse(handlers, new Request(url, init))",
-  ],
-  [/^@sentry\//, "omit Sentry.init in tests, or give it the option defaultIntegrations: false"],
-  [/^(pino|sonic-boom)$/, "let the logger write to the standard output, or give its destination sync: true"],
-];
-
-function reportIo(scope: Scope, what: string): void {
-  const site = captureSite(FRAMES);
-  const files = outsideFilesOf(site);
-  const end = files.findIndex(isOfUser);
-  const packages = files.slice(0, end < 0 ? undefined : end).flatMap((file) => packageOf(file) ?? []);
-  const remedy = IO_REMEDIES.find(([pattern]) => packages.some((each) => pattern.test(each)))?.[1];
-  const where = packages.length === 0 ? "" : ` in the package ${packages.at(-1)}`;
-  scope.misuse(
-    `starts real I/O (${what})${where}, which a simulation cannot wait for or repeat; ${remedy ?? IO_REMEDY}`,
-    site,
-  );
-}
 
 function onRealTimer(scope: Scope, type: string, timer: object): void {
   // Vitest does not poll with immediates, and a stack trace would slow down a loop of them.
@@ -108,9 +81,10 @@ export function watchForMistakes(patches: Patches): () => void {
     [process, "nextTick"],
     [globalThis, "queueMicrotask"],
   ] as const)
-    patches.simulate(owner, name, (scope, [callback, ...given], real) =>
-      real(() => runCallback(scope, callback, given)),
-    );
+    patches.simulate(owner, name, (scope, [callback, ...given], real) => {
+      const located = withStreamSite(callback);
+      return real(() => runCallback(scope, located, given));
+    });
   if (globalThis.fetch === realFetch)
     patches.simulate(globalThis, "fetch", (scope) => {
       reportIo(scope, "fetch");

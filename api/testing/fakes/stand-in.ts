@@ -518,17 +518,20 @@ function callMethod(part: Part, passed: unknown[]): unknown {
   if (!part.isIndirect && !hasOperations.has(service)) hasOperations.set(service, false);
   const { escapes } = services;
   const isMocked = isMock(current());
-  const { result, startsWork, startsOwnWork, timers } = callingSynchronously(part, passed, () =>
-    services.watcher.call(
-      escapes ? () => escapes.call(name, current() as Method, owner(), given, direct) : direct,
-    ),
+  const { result, startsWork, startsOwnWork, isLazyPromise, timers } = callingSynchronously(
+    part,
+    passed,
+    () =>
+      services.watcher.call(
+        escapes ? () => escapes.call(name, current() as Method, owner(), given, direct) : direct,
+      ),
   );
   if (isThenable(result) && !staysDirect && (startsWork || chainMethodsOf(result).length === 0)) {
     learnt.set(entry, chainMethodsOf(result));
-    if (!startsWork && !(result instanceof Promise)) learnt.set(lazy, []);
+    if (isLazyPromise || !(startsWork || result instanceof Promise)) learnt.set(lazy, []);
     return result;
   }
-  if (startsWork && !(name.endsWith(".releaseLock") && isStreamReader(owner()))) {
+  if (startsWork && !isLazyPromise && !(name.endsWith(".releaseLock") && isStreamReader(owner()))) {
     const warning = services.warn(
       `The work that ${name}(...) starts`,
       isNodeStyle

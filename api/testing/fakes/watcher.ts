@@ -6,6 +6,7 @@
 
 import { createHook } from "node:async_hooks";
 import { runningActivation } from "../../../models/async/activation.ts";
+import { WatchedPromise } from "../../../models/async/scope.ts";
 import { handles } from "../../../models/system/operations/show-value.ts";
 import { readableValuesOf } from "../../../models/system/user-code/readable-fields.ts";
 import { TimerCallback } from "../../../scenarios/sandbox/timer-callback.ts";
@@ -50,6 +51,8 @@ export interface WatchedCall {
   readonly startsWork: boolean;
   /** Whether the method itself has started such work. A callback that `inCallback` has run does not count. */
   readonly startsOwnWork: boolean;
+  /** Whether the only work is a result that extends `Promise` with its own `then`. A query of postgres.js starts only in that method. */
+  readonly isLazyPromise: boolean;
   /** The timers that the method itself has set. */
   readonly timers: readonly TimerCallback[];
 }
@@ -60,6 +63,9 @@ const UNWATCHED: readonly PropertyKey[] = ["toString", "stack"];
 /** Code may compare a function that was declared elsewhere, and whose name therefore differs from its field's. */
 export const isDeclaredElsewhere = (method: Method, key: PropertyKey): boolean =>
   !["", "bound", "get", key].includes(String(method.name).split(" ")[0]!);
+
+const overridesThen = (promise: object): boolean =>
+  !(promise instanceof WatchedPromise) && methodsOf(promise).filter(({ key }) => key === "then").length > 1;
 
 export class Watcher {
   private readonly listeners = new WeakMap<object, Listener>();
@@ -192,7 +198,9 @@ export class Watcher {
       const work = started.filter(({ resource }) => !(resource instanceof TimerCallback && resource.lingers));
       const own = work.flatMap(({ resource, isOwn }) => (isOwn ? [resource] : []));
       const timers = own.filter((each) => each instanceof TimerCallback);
-      return { result, startsWork: work.length > 0, startsOwnWork: own.length > 0, timers };
+      const isLazyPromise =
+        work.length === 1 && work[0]!.resource === result && overridesThen(result as object);
+      return { result, startsWork: work.length > 0, startsOwnWork: own.length > 0, isLazyPromise, timers };
     } finally {
       Object.assign(this, { isInFake, isInMethod, isWorkOfCallback });
       hook.disable();

@@ -1,4 +1,4 @@
-/** Describes the objects of the web platform, whose data is not in their fields. */
+/** Describes the objects whose fields hide their data: those of the web platform, Node's streams and the AWS SDK's commands. */
 
 export interface Summary {
   readonly type: string;
@@ -20,12 +20,14 @@ const PARTS: Readonly<Record<string, (value: never) => unknown[]>> = {
   File: ({ name, size }: File) => [name, { size }],
 };
 
-/** Summarises a web object or a stream of Node.js for a trace. Returns undefined for any other object. */
+/** Summarises such an object for a trace. Returns undefined for any other object. */
 export function summaryOf(value: object): Summary | undefined {
   try {
     // The fields of a stream of Node.js are its internal state.
     if (Object.hasOwn(value, "_readableState") || Object.hasOwn(value, "_writableState"))
       return { type: value.constructor.name, parts: [] };
+    if (Object.hasOwn(value, "middlewareStack") && Object.hasOwn(value, "input"))
+      return { type: value.constructor.name, parts: [Reflect.get(value, "input")] };
     const type = Object.prototype.toString.call(value).slice(8, -1);
     return Object.hasOwn(PARTS, type) ? { type, parts: PARTS[type]!(value as never) } : undefined;
   } catch {

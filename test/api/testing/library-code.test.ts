@@ -136,3 +136,25 @@ test("a trace shows an argument with only methods as an object", async () => {
   );
   expect(message).toContain("queue.send({ ... }, { stack: { ... } }) -> ok");
 });
+
+test.each([
+  ["reports", "use the operations of bokisim"],
+  ["@sentry/node", "omit Sentry.init"],
+  ["@mswjs/interceptors", "getResponse"],
+  ["sonic-boom", "sync: true"],
+])(
+  "real I/O of a stream in the package %s has that name, a remedy and the user's line",
+  async (name, remedy) => {
+    const file = join(root, "node_modules", name, "index.cjs");
+    mkdirSync(join(file, ".."), { recursive: true });
+    writeFileSync(
+      file,
+      'const fs = require("node:fs"); module.exports = () => void fs.createReadStream(__filename);',
+    );
+    const read = createRequire(file)(file);
+    const { message } = await failureOf(runOnce({ f: async () => read() }, call));
+    expect(message.split("\n")[0]).toMatch(
+      new RegExp(`in the package ${name}, .*${remedy}.*\\(library-code\\.test\\.ts:\\d+\\)$`),
+    );
+  },
+);

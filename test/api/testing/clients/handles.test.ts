@@ -286,3 +286,47 @@ describe("a late request on a closed handle", () => {
       "Cannot read properties of null",
     ));
 });
+
+describe("a lazy query that extends Promise, as in postgres.js", () => {
+  class Query extends Promise {
+    static [Symbol.species] = Promise;
+    constructor(rows, strings, given) {
+      const resolvers = [];
+      super((resolve) => resolvers.push(resolve));
+      Object.assign(this, { rows, strings, given, resolve: resolvers[0] });
+    }
+    text() {
+      return String.raw({ raw: this.strings }, ...this.given.map((each) => each.text?.() ?? "?"));
+    }
+    values() {
+      return this;
+    }
+    then(...handlers) {
+      this.rows.push(this.text());
+      this.resolve(this.text());
+      return super.then(...handlers);
+    }
+  }
+  const sqlOf = () =>
+    external("sql", () => {
+      const rows = [];
+      return Object.assign((strings, ...given) => new Query(rows, strings, given), { rows });
+    });
+
+  test.each([
+    ["a fragment", (sql) => sql`insert ${sql`values (${1})`}`],
+    ["a further method", (sql) => sql`insert values (${1})`.values()],
+  ])("runs once, with faults and without a warning: %s", async (_, query) => {
+    const [warnings, sql] = [warningsOf(), sqlOf()];
+    const f = async () => await query(sql);
+    expect([await resultOf(f), sql.rows.length]).toEqual(["insert values (?)", 1]);
+    await checkEveryFault({ f }, (cluster) => cluster.call("f"), { faults: [] });
+    await expect(writesOnce(f, sql)).rejects.toThrow("repeated");
+    expect(warnings).toEqual([]);
+  });
+
+  test("still needs an await", async () => {
+    const sql = sqlOf();
+    await expect(resultOf(async () => void sql`insert`)).rejects.toThrow("never awaits sql(...)");
+  });
+});

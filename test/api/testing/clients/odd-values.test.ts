@@ -3,6 +3,7 @@
 import { deepStrictEqual } from "node:assert";
 import { EventEmitter } from "node:events";
 import { Readable } from "node:stream";
+import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { checkEveryFault, external } from "bokisim/testing";
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
@@ -220,6 +221,7 @@ test.each([
   ],
   ["Response(404)", () => new Response(null, { status: 404 })],
   ["Blob({ size: 2 })", () => new Blob(["ab"])],
+  ['PutItemCommand({ TableName: "orders" })', () => new PutItemCommand({ TableName: "orders" })],
   ["Readable()", () => Readable.from([])],
   [
     "{ url: 1 }",
