@@ -47,9 +47,9 @@ async function usesRacePackage(leftover: Leftover, schedule: Schedule, runProbe:
 
 /** Whether the function can return with the leftover's result when it could not without that result. */
 async function canWin(leftover: Leftover, schedule: Schedule, runProbe: RunProbe): Promise<boolean> {
-  // A stalled operation might miss the function's deadline, although it could otherwise win the race.
+  // A fault can make an operation fail or miss a deadline, although it could otherwise win the race.
   const faults = schedule.faults.filter(
-    ({ kind, method, call }) => kind !== "stall" || method !== leftover.method || call !== leftover.call,
+    ({ method, call }) => method !== leftover.method || call !== leftover.call,
   );
   async function probeWithout(...planned: Started[]): Promise<Probe> {
     const probe: Probe = { leftover, planned, withheld: new Set(), hasReturned: false };

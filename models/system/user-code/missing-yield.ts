@@ -217,7 +217,11 @@ for (const { prototype } of [CheckedProgram, WatchedGenerator])
   Object.setPrototypeOf(prototype, Object.getPrototypeOf(function* () {}).prototype);
 
 export const isSteps = (value: unknown): value is Steps =>
-  typeof (value as Steps | undefined)?.next === "function" && Symbol.iterator in (value as Steps);
+  // The result of Vitest's `expect` throws if code reads a member that it lacks.
+  typeof value === "object" &&
+  value !== null &&
+  Symbol.iterator in value &&
+  typeof (value as Steps).next === "function";
 
 /**
  * Whether a value is an API object, such as a transaction, and not data. Data has no functions, so checking

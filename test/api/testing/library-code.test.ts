@@ -158,3 +158,9 @@ test.each([
     );
   },
 );
+
+test("a function can return the result of expect", async () => {
+  vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  const f = async () => expect(await mail.send()).toBeUndefined();
+  expect(await runOnce({ f }, (cluster) => call(cluster).then(() => mail.sent))).toBe(1);
+});

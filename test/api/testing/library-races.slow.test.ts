@@ -60,12 +60,13 @@ const programs = fc.record({
   before: fc.array(fc.constant(0), { maxLength: 1 }),
   after: fc.array(fc.constantFrom(0, 3), { maxLength: 2 }),
   hasDeadline: fc.boolean(),
+  faults: fc.constantFrom(["stall"], ["timeout"], ["late"], "all"),
   forgotten: fc.option(fc.record({ kind: combinator, count: fc.integer({ min: 1, max: 2 }) }), { freq: 2 }),
 });
 
 test("a function passes with a library's race, unless it has also forgotten an await", () =>
   fc.assert(
-    fc.asyncProperty(programs, async ({ kind, branches, before, after, hasDeadline, forgotten }) => {
+    fc.asyncProperty(programs, async ({ kind, branches, before, after, hasDeadline, faults, forgotten }) => {
       async function f({ append }) {
         const deadline = hasDeadline && setTimeout(() => {}, 500);
         async function perform(list) {
@@ -73,13 +74,17 @@ test("a function passes with a library's race, unless it has also forgotten an a
         }
         await perform(before);
         if (forgotten)
-          void COMBINATORS[forgotten.kind](Array.from({ length: forgotten.count }, () => auditTwice));
+          void COMBINATORS[forgotten.kind](Array.from({ length: forgotten.count }, () => auditTwice)).catch(
+            () => {},
+          );
         await COMBINATORS[kind](branches.map((list) => () => perform(list)));
         await perform(after);
         clearTimeout(deadline);
       }
       console.warn.mockClear();
-      const search = checkEveryFault({ f }, tolerant, STALLS);
+      // Without a stall, the forgotten work may always end before the function does.
+      const kinds = forgotten && faults !== "all" ? [...new Set([...faults, "stall"])] : faults;
+      const search = checkEveryFault({ f }, tolerant, { faults: kinds, strict: true });
       if (forgotten) await expect(search).rejects.toThrow("f returned while db.audit(...) was still running");
       else {
         await search;
