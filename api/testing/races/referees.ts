@@ -105,7 +105,7 @@ export class Referees {
         [cause, index] = [started.get(promised), 0];
         return true;
       },
-      // A function that returns after its deadline has waited in vain, so the probe must not count that return.
+      // Once a timer has fired, `excuses` is never called, and an interval would keep the probe running for long.
       noteWakeUp: () => probe && endProbe(),
       excuses: (promised) => {
         if (probe !== undefined) {

@@ -296,7 +296,10 @@ describe("a lazy query that extends Promise, as in postgres.js", () => {
       Object.assign(this, { rows, strings, given, resolve: resolvers[0] });
     }
     text() {
-      return String.raw({ raw: this.strings }, ...this.given.map((each) => each.text?.() ?? "?"));
+      return String.raw(
+        { raw: this.strings },
+        ...this.given.map((each) => (each instanceof Query ? each.text() : "?")),
+      );
     }
     values() {
       return this;
