@@ -118,11 +118,12 @@ export function runBody(
   schedule: Schedule,
   workMax = Infinity,
 ): Promise<Run> {
-  // A probe's run is artificial, so the test must learn nothing else from it.
-  const runProbe = (probing: Schedule): Promise<unknown> =>
-    inSandbox(() =>
-      attempt({ ...deployment, learnt: new Map(deployment.learnt) }, body, probing, workMax, NO_BYPASS),
-    );
+  async function runProbe(probing: Schedule): Promise<void> {
+    // A probe's run is artificial, so the test must learn nothing else from it.
+    const copy = { ...deployment, learnt: new Map(deployment.learnt) };
+    const { isStuck } = await inSandbox(() => attempt(copy, body, probing, workMax, NO_BYPASS));
+    if (isStuck) await releaseAbandoned();
+  }
   return withLibraryRaces(
     () => runWithCorrections(deployment, body, schedule, workMax),
     runProbe,

@@ -5,7 +5,7 @@ import { showValue } from "../../../models/system/operations/show-value.ts";
 import { expectServiceOptions } from "../options.ts";
 import type { ExternalOptions } from "../types.ts";
 import { declaredConnection } from "./connections.ts";
-import { noteSinonStubs, watchingGlobalFetch } from "./mocks/installed-mocks.ts";
+import { noteAwsMock, watchingGlobalFetch } from "./mocks/installed-mocks.ts";
 import { currentServices, oncePerRun } from "./services.ts";
 import { isFunction, isObject, isPromise } from "./shapes.ts";
 import { standIn } from "./stand-in.ts";
@@ -44,7 +44,7 @@ export function external<Fake extends object>(
       throw new TypeError(
         `the function of external("${name}", ...) must return the fake, but it returned ${isPromise(fake) ? "a promise" : showValue(fake)}`,
       );
-    noteSinonStubs(create, fake);
+    noteAwsMock(create, fake);
     services?.created.set(name, create);
     return fake;
   });

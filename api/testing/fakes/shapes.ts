@@ -311,3 +311,7 @@ export const dataOf = (value: object): Member[] =>
   membersOf(value).filter(
     (each) => each.holder === value && "value" in each && partsIn(each.value).length === 0,
   );
+
+/** Returns the text of a tagged template's call without its values. For another call, it returns the type of the first argument. */
+export const templateOf = ([first]: readonly unknown[]): string =>
+  Array.isArray(first) && Object.hasOwn(first, "raw") ? first.join("?") : typeof first;

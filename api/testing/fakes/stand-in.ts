@@ -19,8 +19,9 @@ import type { ObjectRemedy } from "./events/object-remedies.ts";
 import { CONSTRUCTORS } from "./events/remedies.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
 import { noticeMisreads } from "./misreads.ts";
+import { mayBeRemote } from "./mocks/awaited-stubs.ts";
 import { watchingGlobalFetch } from "./mocks/installed-mocks.ts";
-import { isConfiguring, noteEarlySetup } from "./mocks/lost-setups.ts";
+import { forgetEarlySetup, isConfiguring, noteEarlySetup } from "./mocks/lost-setups.ts";
 import { CallbackStyle, callsBackEntry, noteCall, noticingHandler } from "./node-callbacks.ts";
 import { FRAMES, Operation } from "./operation.ts";
 import { entryOfCall } from "./overloads.ts";
@@ -67,13 +68,13 @@ import {
   isStreamReader,
   isThenable,
   type Method,
-  methodsOf,
   offers,
   PROMISE_METHODS,
   partsIn,
   plainly,
   recordedBy,
   tagOf,
+  templateOf,
 } from "./shapes.ts";
 import { signalsAmong } from "./signals.ts";
 import { asStored, storeMember } from "./stored-values.ts";
@@ -447,6 +448,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     const wrapped = given.find((each) => isFunction(each) && services?.callbacks.isWrapped(each));
     const captured = services?.stored.locator.hasCaptured(current()) ? "wrapper" : undefined;
     const passes = wrapped === undefined ? captured : known(wrapped) === wrapped ? "original" : "wrapper";
+    if (services === undefined) forgetEarlySetup(part);
     if (services === undefined) return callOutsideFunctions(part, given, direct);
     return callOutsideFunctions(part, given, () =>
       services.strays.inFake(service, given.some(isFunction), () =>
@@ -468,9 +470,12 @@ function callMethod(part: Part, passed: unknown[]): unknown {
   const ofMethod = part.sharesName ? `${name} ${sourceOf(current() as Method)}` : name;
   const entry = entryOfCall({ entry: ofMethod, given: passed }, learnt, () => captureSite(FRAMES));
   const [chained, lazy] = [`${entry}() is chained`, `${entry}() is lazy`];
+  const lazyPromise = `${entry}() is a lazy promise`;
   const callsBack = callsBackEntry(entry, given);
   const isNodeStyle = callsBack !== undefined && learnt.has(callsBack);
-  const staysDirect = isNodeStyle || learnt.has(chained);
+  // A direct call is not checked for a missing `await`, so only the templates that are fragments of other queries become direct.
+  const fragment = learnt.has(lazyPromise) ? `${entry}(${templateOf(given)}) is a fragment` : chained;
+  const staysDirect = isNodeStyle || learnt.has(chained) || learnt.has(fragment);
   if (isAsync(current()) ? !isNodeStyle : learnt.has(entry) && !staysDirect) {
     hasOperations.set(service, true);
     for (const each of [part, ...given.flatMap((each) => parts.get(each as object) ?? [])]) noteClients(each);
@@ -512,12 +517,12 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     // The fake's promise has further methods, which this one lacks. Using one repeats the run with the fake's promise.
     for (const key of learnt.get(entry) ?? [])
       Object.defineProperty(promise, key, { get: () => void learnt.set(chained, []) });
-    if (learnt.has(lazy)) lazyCalls.set(promise, { service, chained });
+    if (learnt.has(lazy) || learnt.has(lazyPromise)) lazyCalls.set(promise, { service, chained: fragment });
     return promise;
   }
   if (!part.isIndirect && !hasOperations.has(service)) hasOperations.set(service, false);
   const { escapes } = services;
-  const isMocked = isMock(current());
+  const method = current() as Method;
   const { result, startsWork, startsOwnWork, isLazyPromise, timers } = callingSynchronously(
     part,
     passed,
@@ -528,7 +533,8 @@ function callMethod(part: Part, passed: unknown[]): unknown {
   );
   if (isThenable(result) && !staysDirect && (startsWork || chainMethodsOf(result).length === 0)) {
     learnt.set(entry, chainMethodsOf(result));
-    if (isLazyPromise || !(startsWork || result instanceof Promise)) learnt.set(lazy, []);
+    if (!startsWork && !(result instanceof Promise)) learnt.set(lazy, []);
+    if (isLazyPromise) learnt.set(lazyPromise, []);
     return result;
   }
   if (startsWork && !isLazyPromise && !(name.endsWith(".releaseLock") && isStreamReader(owner()))) {
@@ -542,25 +548,23 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     services.startersOfWork.set(name, service);
     services.timerHints.noteSet(name, timers);
   }
-  if (!startsWork && !isNodeStyle) noteSynchronous(part, result, isMocked, services);
+  if (
+    !startsWork &&
+    !isNodeStyle &&
+    !services.synchronousCalls.has(name) &&
+    mayBeRemote(name, method, result)
+  )
+    services.synchronousCalls.set(name, {
+      name,
+      service,
+      site: captureSite(FRAMES),
+      isBareMock: result === undefined && isMock(method),
+    });
   const signals = [...(part.signals ?? []), ...signalsAmong(passed, part.obeysSignals)];
   const handle = { ...resultOf(part), signals, current: oncePerRun(direct, result) };
   return isThenable(result)
     ? standIn({ ...handle, origin: { given, site: captureSite(FRAMES) } })
     : exposed(handle);
-}
-
-/** Code often awaits a handle, or a method of a handle such as `release`, without need. Only a mock's call counts for the latter. */
-function noteSynchronous(
-  { name, service }: Part,
-  result: unknown,
-  isMocked: boolean,
-  services: Services,
-): void {
-  if (services.synchronousCalls.has(name) || (name.includes("()") && !isMocked)) return;
-  if (isObject(result) && (isProxy(result) || (!isBuiltIn(result) && methodsOf(result).length > 0))) return;
-  const isBareMock = result === undefined && isMocked;
-  services.synchronousCalls.set(name, { name, service, site: captureSite(FRAMES), isBareMock });
 }
 
 /** Whether a fake's own operation is using a handle that a function has given to it, or that it may have found in an async context. */

@@ -15,7 +15,7 @@ export interface RacedRun {
   readonly leftover: Leftover | undefined;
 }
 
-type RunProbe = (schedule: Schedule) => Promise<unknown>;
+type RunProbe = (schedule: Schedule) => Promise<void>;
 
 /** Each rival costs up to two probes, which delay the report of a real forgotten `await`. */
 const RIVALS_MAX = 20;
@@ -32,17 +32,18 @@ export async function withLibraryRaces<Run extends RacedRun>(
     if (!("error" in outcome) || !leftover?.rivals.length || racers.has(leftover.operation.origin))
       return run;
     const isRacer =
-      (await usesRacePackage(leftover, schedule, runProbe)) && (await canWin(leftover, schedule, runProbe));
+      (await leavesRace(leftover, schedule, runProbe)) && (await canWin(leftover, schedule, runProbe));
     racers.set(leftover.operation.origin, isRacer);
     if (!isRacer) return run;
   }
 }
 
-async function usesRacePackage(leftover: Leftover, schedule: Schedule, runProbe: RunProbe): Promise<boolean> {
+/** Whether the function returns while a race still has an open branch. That branch need not be the leftover's. */
+async function leavesRace(leftover: Leftover, schedule: Schedule, runProbe: RunProbe): Promise<boolean> {
   const packages = new RacePackages();
   const probe: Probe = { leftover, planned: [], withheld: new Set(), packages, hasReturned: false };
   await runProbe({ ...schedule, probe }).finally(() => packages.stop());
-  return packages.haveCreatedPromise;
+  return packages.haveLoser;
 }
 
 /** Whether the function can return with the leftover's result when it could not without that result. */
@@ -58,8 +59,8 @@ async function canWin(leftover: Leftover, schedule: Schedule, runProbe: RunProbe
   }
   // These are the other participants of a larger race, or other operations without an `await`.
   const needless: Started[] = [];
-  for (const rival of leftover.rivals.slice(-RIVALS_MAX)) {
-    // A probe can leave a module's lock held, so that later probes wait. In this order, that cannot look like a race.
+  for (const rival of leftover.rivals.slice(0, RIVALS_MAX)) {
+    // A probe can leave a module in a state that makes later probes wait. In this order, that cannot look like a race.
     const control = await probeWithout(...needless, rival, leftover.operation);
     if (control.hasReturned) needless.push(rival);
     else if (control.withheld.delete(leftover.operation)) {

@@ -10,7 +10,7 @@ export interface Leftover {
   readonly method: string;
   readonly call: number;
   readonly operation: Started;
-  /** The function's other operations, except for those that led to this one. */
+  /** The function's other operations, except for those that led to this one. Those that started closest to it come first. */
   readonly rivals: readonly Started[];
 }
 
@@ -113,10 +113,15 @@ export class Referees {
           endProbe();
           return true;
         }
+        // Another execution's leftover must not end the probe early.
+        if (this.probe !== undefined) return true;
         const operation = started.get(promised);
         if (operation === undefined) return false;
         if (this.racers.get(operation.origin)) return true;
-        const rivals = [...new Set(started.values()).difference(new Set(operation.chain))];
+        const places = new Map(started.values().map((each, place) => [each, place]));
+        const distanceOf = (each: Started): number => Math.abs(places.get(each)! - places.get(operation)!);
+        const others = new Set(started.values()).difference(new Set(operation.chain));
+        const rivals = [...others].sort((a, b) => distanceOf(a) - distanceOf(b));
         this.leftover ??= { method, call, operation, rivals };
         return false;
       },

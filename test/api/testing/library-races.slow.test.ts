@@ -5,7 +5,7 @@ import { Effect } from "effect";
 import fc from "fast-check";
 import pLimit from "p-limit";
 import pSome from "p-some";
-import { defer, firstValueFrom, forkJoin, lastValueFrom, merge, race, take } from "rxjs";
+import { defer, firstValueFrom, forkJoin, merge, race } from "rxjs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { failureOf } from "./failures.ts";
 
@@ -39,8 +39,6 @@ const COMBINATORS = {
   "Effect.race": (branches) => Effect.runPromise(effects(branches).reduce((a, b) => Effect.race(a, b))),
   "Effect.all": (branches) => Effect.runPromise(Effect.all(effects(branches), { concurrency: "unbounded" })),
   "race of RxJS": (branches) => firstValueFrom(race(sources(branches))),
-  "a quorum of RxJS": (branches) =>
-    lastValueFrom(merge(...sources(branches)).pipe(take(majorityOf(branches)))),
   forkJoin: (branches) => firstValueFrom(forkJoin(sources(branches))),
   "a quorum of p-some": (branches) =>
     pSome(
@@ -104,6 +102,18 @@ test("runOnce, a workflow's step and every kind of fault accept a race", async (
     });
 });
 
+test("a race works in concurrent calls, under a module's mutex, and before many other operations", async () => {
+  const limit = pLimit(1);
+  async function long() {
+    await hedged(5000);
+    for (let i = 0; i < 30; i++) await db.read();
+  }
+  const twice = (cluster) => Promise.all([cluster.call("f"), cluster.call("f")]);
+  expect(await runOnce({ f: async () => hedged(40) }, twice)).toEqual([false, false]);
+  await runOnce({ f: async () => limit(() => hedged(40)) }, (cluster) => cluster.call("f"));
+  await runOnce({ f: long }, (cluster) => cluster.call("f"));
+});
+
 test("a search finds the bug behind a race, and its replay fails in the same way", async () => {
   async function f() {
     await hedged(400);
@@ -133,12 +143,13 @@ test.each([
     "a promise that the first of several writes resolves",
     () => new Promise((resolve) => [0, 0].map(() => db.audit().then(resolve))),
   ],
+  ["firstValueFrom in place of lastValueFrom", () => firstValueFrom(merge(...sources([db.audit, db.audit])))],
   [
     "a limiter in which the function waits for any free slot",
     async () => {
       const limit = pLimit(2);
       for (let i = 0; i < 2; i++) void limit(() => db.audit());
-      await limit(() => db.read());
+      await Effect.runPromise(Effect.promise(() => limit(() => db.read())));
     },
   ],
   [

@@ -93,13 +93,19 @@ describe("a method that returns no promise", () => {
     ]);
   });
 
-  test("causes no warning for a handle, a handle's release, or a value that the function returns", async () => {
-    const table = { async query() {}, release() {} };
-    const db = external("db", () => ({ table: () => table, format: vi.fn(() => "text") }));
+  test("causes no warning for a handle, a cache, a logger, or a value that the function returns", async () => {
+    const table = { async query() {}, close() {}, release: vi.fn() };
+    const db = external("db", () => ({
+      table: () => table,
+      cached: (key) => key ?? Promise.resolve("key"),
+      format: vi.fn(() => "text"),
+      logger: { warn: vi.fn() },
+    }));
+    const report = async () => db.logger.warn("done");
     async function f() {
       const orders = await db.table();
-      await orders.query();
-      await orders.release();
+      await orders.query(await db.cached("key"));
+      await Promise.all([orders.close(), orders.release(), report()]);
       return db.format();
     }
     expect(await warningsOf(f)).toEqual([]);
@@ -130,10 +136,12 @@ describe("a mock that is configured outside a run", () => {
     expect(message.split("\n")).toContainEqual(LOST);
   });
 
-  test("causes no warning if all fakes share it, or if it is only read or cleared", async () => {
+  test("causes no warning if all fakes share it, or if a unit test has used it, or if it is only cleared", async () => {
     const due = vi.fn();
     const [shared, cleared] = [shopWith(() => due), shopWith()];
     shared.due.mockResolvedValue(5);
+    cleared.due.mockResolvedValueOnce(2);
+    expect(await cleared.due()).toBe(2);
     cleared.due.mockClear();
     expect(cleared.due).not.toHaveBeenCalled();
     expect(await warningsOf(async () => [await shared.due(), await cleared.due()])).toEqual([]);
@@ -161,15 +169,11 @@ describe("a fake that installs itself", () => {
   });
 
   test.each([
-    ["another object", () => ({}), [expect.stringContaining("has replaced a method of another object")]],
-    ["itself", (fake) => fake, []],
-  ])("with a stub of Sinon in %s", async (_, ownerOf, expected) => {
-    const queue = external("queue", () => {
-      const fake = { calls: 0, async send() {} };
-      Object.assign(fake.send, { isSinonProxy: true, rootObj: ownerOf(fake) });
-      return fake;
-    });
-    const body = (cluster) => tolerant(cluster).then(() => expect(queue.calls).toBe(0));
+    ["causes a warning", "commandCalls", [expect.stringContaining("not the result of mockClient")]],
+    ["is not confused with another unused fake", "calls", []],
+  ])("in an AWS client %s", async (_, method, expected) => {
+    const queue = external("queue", () => ({ [method]: () => [], async send() {} }));
+    const body = (cluster) => tolerant(cluster).then(() => expect(queue[method]()).toEqual([]));
     expect(await warningsOf(async (context) => append(context), body)).toEqual(expected);
   });
 });

@@ -1,7 +1,7 @@
 /** Warns about a fake that installs itself in place of a real client, as fetch-mock and aws-sdk-client-mock do. Its calls bypass the stand-in. */
 
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
-import { fieldsOf, isFunction, storedIn } from "../shapes.ts";
+import { isFunction, storedIn } from "../shapes.ts";
 
 /** For the function that creates a fake, what that fake has replaced and how to wrap it instead. */
 const installed = new WeakMap<object, readonly [replaced: string, remedy: string]>();
@@ -18,12 +18,12 @@ export function watchingGlobalFetch<Value>(create: object, code: () => Value): V
   return value;
 }
 
-/** Sinon keeps the object in which it has replaced a method in the stub's field `rootObj`. */
-export function noteSinonStubs(create: object, fake: object): void {
-  const isOfOther = (field: unknown): boolean =>
-    isFunction(field) && !isProxy(field) && (storedIn(field, "rootObj") ?? fake) !== fake;
-  if (!isProxy(fake) && fieldsOf(fake).some(isOfOther))
-    installed.set(create, ["a method of another object", "Wrap the client itself, and mock it as before."]);
+export function noteAwsMock(create: object, fake: object): void {
+  if (!isProxy(fake) && isFunction(storedIn(fake, "commandCalls")))
+    installed.set(create, [
+      "the method send of an AWS client",
+      "Wrap that client, and not the result of mockClient.",
+    ]);
 }
 
 /** Returns the warning for a service that a run has used, although no function has called its stand-in. */

@@ -2,9 +2,8 @@
 
 import { captureSite, sourceLineOf } from "../../../../models/system/user-code/source-line.ts";
 
-/** The methods with which Vitest, Jest and Sinon give a mock its behaviour. */
-const CONFIGURING =
-  /^(mock(Implementation|Return|Resolved|Rejected|Throw)\w*|calledWith|returns|resolves|rejects|throws|callsFake|withArgs|on\w*Call)$/;
+/** The methods with which Vitest and Jest give a mock its behaviour. Those of Sinon set a field, which a stand-in refuses outside a run. */
+const CONFIGURING = /^mock(Implementation|Return|Resolved|Rejected|Throw)/;
 
 export const isConfiguring = (key: PropertyKey): boolean => typeof key === "string" && CONFIGURING.test(key);
 
@@ -23,6 +22,9 @@ const setups = new WeakMap<
 export function noteEarlySetup({ name, create }: Member, mock: unknown): void {
   setups.getOrInsert(create, new Map()).set(name, { mock, line: sourceLineOf(captureSite()) });
 }
+
+/** A plain unit test may configure a mock and call it, without any run. */
+export const forgetEarlySetup = ({ name, create }: Member): void => void setups.get(create)?.delete(name);
 
 export class LostSetups {
   readonly warnings: Map<string, string> = new Map();

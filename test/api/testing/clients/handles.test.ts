@@ -328,8 +328,10 @@ describe("a lazy query that extends Promise, as in postgres.js", () => {
     expect(warnings).toEqual([]);
   });
 
-  test("still needs an await", async () => {
+  test("still needs an await if it has a fragment", async () => {
     const sql = sqlOf();
-    await expect(resultOf(async () => void sql`insert`)).rejects.toThrow("never awaits sql(...)");
+    await expect(resultOf(async () => void sql`insert ${sql`values`}`)).rejects.toThrow(
+      "never awaits sql(...)",
+    );
   });
 });
