@@ -37,7 +37,7 @@ import type { Handling } from "./identity/method-source.ts";
 import { ReturnedCallbacks } from "./identity/returned.ts";
 import { StoredWrappers } from "./identity/stored-wrappers.ts";
 import { Members } from "./members.ts";
-import type { SynchronousCall } from "./mocks/awaited-stubs.ts";
+import { SynchronousCalls } from "./mocks/awaited-stubs.ts";
 import { LostSetups } from "./mocks/lost-setups.ts";
 import type { CallWithCallback } from "./node-callbacks.ts";
 import type { PredictedCall } from "./overloads.ts";
@@ -183,7 +183,7 @@ export class Services {
   readonly expectedErrors: ExpectedErrors;
   /** See `Schedule`. */
   readonly failsLikeFetch: string | undefined;
-  readonly synchronousCalls: Map<string, SynchronousCall> = new Map();
+  readonly synchronousCalls: SynchronousCalls = new SynchronousCalls();
   readonly lostSetups: LostSetups = new LostSetups();
   /** For each service whose fake this run has created, the function that creates it. */
   readonly created: Map<string, object> = new Map();

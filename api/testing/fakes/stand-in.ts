@@ -19,7 +19,6 @@ import type { ObjectRemedy } from "./events/object-remedies.ts";
 import { CONSTRUCTORS } from "./events/remedies.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
 import { noticeMisreads } from "./misreads.ts";
-import { mayBeRemote } from "./mocks/awaited-stubs.ts";
 import { watchingGlobalFetch } from "./mocks/installed-mocks.ts";
 import { forgetEarlySetup, isConfiguring, noteEarlySetup } from "./mocks/lost-setups.ts";
 import { CallbackStyle, callsBackEntry, noteCall, noticingHandler } from "./node-callbacks.ts";
@@ -448,8 +447,10 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     const wrapped = given.find((each) => isFunction(each) && services?.callbacks.isWrapped(each));
     const captured = services?.stored.locator.hasCaptured(current()) ? "wrapper" : undefined;
     const passes = wrapped === undefined ? captured : known(wrapped) === wrapped ? "original" : "wrapper";
-    if (services === undefined) forgetEarlySetup(part);
-    if (services === undefined) return callOutsideFunctions(part, given, direct);
+    if (services === undefined) {
+      forgetEarlySetup(part);
+      return callOutsideFunctions(part, given, direct);
+    }
     return callOutsideFunctions(part, given, () =>
       services.strays.inFake(service, given.some(isFunction), () =>
         services.stored.inFake(direct, passes, known(wrapped) as Method | undefined),
@@ -517,7 +518,11 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     // The fake's promise has further methods, which this one lacks. Using one repeats the run with the fake's promise.
     for (const key of learnt.get(entry) ?? [])
       Object.defineProperty(promise, key, { get: () => void learnt.set(chained, []) });
-    if (learnt.has(lazy) || learnt.has(lazyPromise)) lazyCalls.set(promise, { service, chained: fragment });
+    if (learnt.has(lazy) || learnt.has(lazyPromise)) {
+      lazyCalls.set(promise, { service, chained: fragment });
+      // A real lazy query starts only when code awaits it, so it cannot cause an unhandled rejection before then.
+      Promise.prototype.then.call(promise, undefined, () => {});
+    }
     return promise;
   }
   if (!part.isIndirect && !hasOperations.has(service)) hasOperations.set(service, false);
@@ -548,18 +553,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     services.startersOfWork.set(name, service);
     services.timerHints.noteSet(name, timers);
   }
-  if (
-    !startsWork &&
-    !isNodeStyle &&
-    !services.synchronousCalls.has(name) &&
-    mayBeRemote(name, method, result)
-  )
-    services.synchronousCalls.set(name, {
-      name,
-      service,
-      site: captureSite(FRAMES),
-      isBareMock: result === undefined && isMock(method),
-    });
+  if (!startsWork && !isNodeStyle) services.synchronousCalls.note(part, { method, given, result });
   const signals = [...(part.signals ?? []), ...signalsAmong(passed, part.obeysSignals)];
   const handle = { ...resultOf(part), signals, current: oncePerRun(direct, result) };
   return isThenable(result)

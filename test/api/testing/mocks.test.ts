@@ -94,9 +94,10 @@ describe("a method that returns no promise", () => {
   });
 
   test("causes no warning for a handle, a cache, a logger, or a value that the function returns", async () => {
-    const table = { async query() {}, close() {}, release: vi.fn() };
+    const table = { async query() {}, count: () => 0, release: vi.fn() };
     const db = external("db", () => ({
       table: () => table,
+      disconnect() {},
       cached: (key) => key ?? Promise.resolve("key"),
       format: vi.fn(() => "text"),
       logger: { warn: vi.fn() },
@@ -105,7 +106,7 @@ describe("a method that returns no promise", () => {
     async function f() {
       const orders = await db.table();
       await orders.query(await db.cached("key"));
-      await Promise.all([orders.close(), orders.release(), report()]);
+      await Promise.all([orders.count(), orders.release(), db.disconnect(), report()]);
       return db.format();
     }
     expect(await warningsOf(f)).toEqual([]);

@@ -1,7 +1,7 @@
 /** Warns if a function awaits a fake's method that returns no promise, such as a bare `vi.fn()`. The real method is probably remote. */
 
 import { isMock } from "../../../../models/system/user-code/members.ts";
-import { type Site, sourceLineOf } from "../../../../models/system/user-code/source-line.ts";
+import { captureSite, type Site, sourceLineOf } from "../../../../models/system/user-code/source-line.ts";
 import { isAwaited } from "../../../../scenarios/programs/awaited-calls.ts";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
 import { sourceOf } from "../identity/method-source.ts";
@@ -16,13 +16,36 @@ export interface SynchronousCall {
   readonly isBareMock: boolean;
 }
 
-/** Code often awaits a handle without need, and also a method of a handle, such as a connection's `release`. */
-export function mayBeRemote(name: string, method: Method, result: unknown): boolean {
-  if (name.includes("()") && (!isMock(method) || name.endsWith(".release"))) return false;
+interface Call {
+  readonly method: Method;
+  readonly given: readonly unknown[];
+  readonly result: unknown;
+}
+
+/** The stack trace must reach the `await` of a helper that calls the method. */
+const FRAMES = 30;
+
+/** Real clients often have such a synchronous method, which code awaits without need. */
+const CLEAN_UP = /\.(release|close|end|destroy|disconnect)$/;
+
+function mayBeRemote(name: string, { method, given, result }: Call): boolean {
+  if (CLEAN_UP.test(name) && given.length === 0) return false;
+  // Code also awaits handles and their methods without need.
+  if (name.includes("()") && !isMock(method)) return false;
   if (isObject(result) && (isProxy(result) || (!isBuiltIn(result) && methodsOf(result).length > 0)))
     return false;
   // A cache may return a promise only if it lacks the value.
   return isMock(method) || !/\bPromise\b/.test(sourceOf(method));
+}
+
+export class SynchronousCalls {
+  readonly byName: Map<string, SynchronousCall> = new Map();
+
+  note({ name, service }: Pick<SynchronousCall, "name" | "service">, call: Call): void {
+    if (this.byName.has(name) || !mayBeRemote(name, call)) return;
+    const isBareMock = call.result === undefined && isMock(call.method);
+    this.byName.set(name, { name, service, site: captureSite(FRAMES), isBareMock });
+  }
 }
 
 export function awaitedStubWarning({ name, site, isBareMock }: SynchronousCall): string | undefined {

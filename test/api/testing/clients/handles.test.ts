@@ -328,6 +328,17 @@ describe("a lazy query that extends Promise, as in postgres.js", () => {
     expect(warnings).toEqual([]);
   });
 
+  test("can time out before the function awaits it", async () => {
+    const sql = sqlOf();
+    async function f({ sleep }) {
+      const query = sql`insert`;
+      await sleep("1s");
+      await query;
+    }
+    const body = (cluster) => cluster.call("f").catch(() => {});
+    expect(await checkEveryFault({ f }, body, { faults: ["timeout"] })).toMatchObject({ isComplete: true });
+  });
+
   test("still needs an await if it has a fragment", async () => {
     const sql = sqlOf();
     await expect(resultOf(async () => void sql`insert ${sql`values`}`)).rejects.toThrow(
