@@ -26,8 +26,12 @@ function useOf({ node, parent }: Syntax): Use {
   const outer = parent!.node;
   if (outer.type === "AwaitExpression") return "awaited";
   if (outer.type === "ReturnStatement" || (isFunction(outer) && outer.body === node)) {
-    const around = isFunction(outer) ? outer : closest(parent!, isFunction)?.node;
-    return around && isFunction(around) && around.async ? "returned" : "passed on";
+    // Code such as `if (done) return metrics.count()` often only leaves its function early, and ignores the result.
+    const around = isFunction(outer)
+      ? outer
+      : closest(parent!, (each) => isFunction(each) || each.type === "IfStatement")?.node;
+    if (around === undefined || !isFunction(around)) return "other";
+    return around.async ? "returned" : "passed on";
   }
   const yieldsIt =
     outer.type.startsWith("TS") ||

@@ -181,7 +181,7 @@ export function standIn(
 function noteSetup(part: Part, member: unknown): void {
   if (!isMock(member)) return;
   const services = currentServices();
-  if (services === undefined) noteEarlySetup(part, member);
+  if (services === undefined) noteEarlySetup(part, member as Method);
   else services.lostSetups.noteSetup(part);
 }
 
@@ -474,7 +474,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
   const lazyPromise = `${entry}() is a lazy promise`;
   const callsBack = callsBackEntry(entry, given);
   const isNodeStyle = callsBack !== undefined && learnt.has(callsBack);
-  // A direct call is not checked for a missing `await`, so only the templates that are fragments of other queries become direct.
+  // A fragment must reach the fake as its own query object. Other templates stay operations, so that a missing `await` is still reported.
   const fragment = learnt.has(lazyPromise) ? `${entry}(${templateOf(given)}) is a fragment` : chained;
   const staysDirect = isNodeStyle || learnt.has(chained) || learnt.has(fragment);
   if (isAsync(current()) ? !isNodeStyle : learnt.has(entry) && !staysDirect) {
@@ -518,11 +518,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     // The fake's promise has further methods, which this one lacks. Using one repeats the run with the fake's promise.
     for (const key of learnt.get(entry) ?? [])
       Object.defineProperty(promise, key, { get: () => void learnt.set(chained, []) });
-    if (learnt.has(lazy) || learnt.has(lazyPromise)) {
-      lazyCalls.set(promise, { service, chained: fragment });
-      // A real lazy query starts only when code awaits it, so it cannot cause an unhandled rejection before then.
-      Promise.prototype.then.call(promise, undefined, () => {});
-    }
+    if (learnt.has(lazy) || learnt.has(lazyPromise)) lazyCalls.set(promise, { service, chained: fragment });
     return promise;
   }
   if (!part.isIndirect && !hasOperations.has(service)) hasOperations.set(service, false);
@@ -542,7 +538,8 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     if (isLazyPromise) learnt.set(lazyPromise, []);
     return result;
   }
-  if (startsWork && !isLazyPromise && !(name.endsWith(".releaseLock") && isStreamReader(owner()))) {
+  const isFragment = isLazyPromise && fragment !== chained && learnt.has(fragment);
+  if (startsWork && !isFragment && !(name.endsWith(".releaseLock") && isStreamReader(owner()))) {
     const warning = services.warn(
       `The work that ${name}(...) starts`,
       isNodeStyle

@@ -51,7 +51,7 @@ export interface WatchedCall {
   readonly startsWork: boolean;
   /** Whether the method itself has started such work. A callback that `inCallback` has run does not count. */
   readonly startsOwnWork: boolean;
-  /** Whether the only work is a result that extends `Promise` with its own `then`. A query of postgres.js starts only in that method. */
+  /** Whether the only work is a result that extends `Promise` with its own `then`. It may start only in that method, as a query of postgres.js does. */
   readonly isLazyPromise: boolean;
   /** The timers that the method itself has set. */
   readonly timers: readonly TimerCallback[];

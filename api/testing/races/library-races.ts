@@ -26,24 +26,29 @@ export async function withLibraryRaces<Run extends RacedRun>(
   runProbe: RunProbe,
   { racers }: RaceMemory,
 ): Promise<Run> {
-  for (;;) {
-    const run = await runTest();
-    const { leftover, outcome, schedule } = run;
-    if (!("error" in outcome) || !leftover?.rivals.length || racers.has(leftover.operation.origin))
-      return run;
-    const isRacer =
-      (await leavesRace(leftover, schedule, runProbe)) && (await canWin(leftover, schedule, runProbe));
-    racers.set(leftover.operation.origin, isRacer);
-    if (!isRacer) return run;
-  }
+  const run = await runTest();
+  const { leftover, outcome, schedule } = run;
+  if (!("error" in outcome) || !leftover?.rivals.length || racers.has(leftover.key)) return run;
+  const packages = await packagesAtReturn(leftover, schedule, runProbe);
+  const isRacer = packages.haveLoser && (await canWin(leftover, schedule, runProbe));
+  racers.set(leftover.key, isRacer);
+  if (!isRacer) return run;
+  const repeated = await withLibraryRaces(runTest, runProbe, { racers });
+  if (!packages.havePendingEffect) return repeated;
+  // An `Effect.runPromise` lacks its `await`, so the run must fail. Another leftover is more likely to belong to it than a possible winner.
+  racers.delete(leftover.key);
+  return "error" in repeated.outcome && repeated.leftover !== undefined ? repeated : run;
 }
 
-/** Whether the function returns while a race still has an open branch. That branch need not be the leftover's. */
-async function leavesRace(leftover: Leftover, schedule: Schedule, runProbe: RunProbe): Promise<boolean> {
+async function packagesAtReturn(
+  leftover: Leftover,
+  schedule: Schedule,
+  runProbe: RunProbe,
+): Promise<RacePackages> {
   const packages = new RacePackages();
   const probe: Probe = { leftover, planned: [], withheld: new Set(), packages, hasReturned: false };
   await runProbe({ ...schedule, probe }).finally(() => packages.stop());
-  return packages.haveLoser;
+  return packages;
 }
 
 /** Whether the function can return with the leftover's result when it could not without that result. */
@@ -60,7 +65,7 @@ async function canWin(leftover: Leftover, schedule: Schedule, runProbe: RunProbe
   // These are the other participants of a larger race, or other operations without an `await`.
   const needless: Started[] = [];
   for (const rival of leftover.rivals.slice(0, RIVALS_MAX)) {
-    // A probe can leave a module in a state that makes later probes wait. In this order, that cannot look like a race.
+    // The probe without the leftover comes first. If it leaves a module in a state that blocks the second probe, that looks like no race.
     const control = await probeWithout(...needless, rival, leftover.operation);
     if (control.hasReturned) needless.push(rival);
     else if (control.withheld.delete(leftover.operation)) {

@@ -12,33 +12,41 @@ import {
 /** RxJS has many frames between its `race` and the handler that it adds to a promise. */
 const FRAMES = 40;
 
+const packageAt = (site: Site): string | undefined => packageOf(outsideFilesOf(site)[0] ?? "");
+
+/** Matches the files of the RxJS operators that subscribe to several sources. */
+const COMBINATOR = /\/rxjs\/.*\/(race|merge|switch|combineLatest|forkJoin|zip)\w*\.[jt]s$/;
+
 /**
- * Other code that continues after the first of several results has often forgotten to wait for the rest. Examples are `onEmpty` of
- * p-queue, and `firstValueFrom` of RxJS after `mergeMap`.
+ * Whether a race has added a handler. Other code that continues after the first of several results has often forgotten to wait for the
+ * rest. Examples are `onEmpty` of p-queue, and `firstValueFrom` of RxJS after `mergeMap`, even if that is a branch of a `race`.
  */
 function isOfRace(site: Site): boolean {
-  const files = outsideFilesOf(site);
-  const name = packageOf(files[0] ?? "");
-  if (name === "rxjs") return files.some((file) => packageOf(file) === name && /\/race\.[jt]s$/.test(file));
+  const name = packageAt(site);
   // p-any uses p-some.
-  return name === "effect" || name === "p-some";
+  if (name !== "rxjs") return name === "effect" || name === "p-some";
+  return outsideFilesOf(site).flatMap((file) => COMBINATOR.exec(file)?.[1] ?? [])[0] === "race";
 }
 
 export class RacePackages {
   /** For each pending promise that code waits for, the stack traces with which it has added handlers. */
-  private readonly pending = new Map<object, Site[]>();
+  private readonly handlers = new Map<object, Site[]>();
+  /** For each pending promise that does not come from `then`, the stack trace of its creation. */
+  private readonly creations = new Map<object, Site>();
   private stopHooks: (() => void) | undefined;
 
   watch(scope: Scope): void {
     const settled = new WeakSet<object>();
     this.stopHooks = promiseHooks.createHook({
-      init: (_, parent) => {
-        if (parent !== undefined && runningScope() === scope && !settled.has(parent))
-          this.pending.getOrInsert(parent, []).push(captureSite(FRAMES));
+      init: (promise, parent) => {
+        if (runningScope() !== scope) return;
+        if (parent === undefined) this.creations.set(promise, captureSite());
+        else if (!settled.has(parent)) this.handlers.getOrInsert(parent, []).push(captureSite(FRAMES));
       },
       settled: (promise) => {
         settled.add(promise);
-        this.pending.delete(promise);
+        this.handlers.delete(promise);
+        this.creations.delete(promise);
       },
     }) as () => void;
   }
@@ -47,7 +55,13 @@ export class RacePackages {
     this.stopHooks?.();
   }
 
+  /** Whether a race still has an open branch. That may not be the branch of the operation in question. */
   get haveLoser(): boolean {
-    return this.pending.values().some((sites) => sites.some(isOfRace));
+    return this.handlers.values().some((sites) => sites.some(isOfRace));
+  }
+
+  /** Effect adds the same handler inside and outside a race, so an effect that is still running looks like a loser too. */
+  get havePendingEffect(): boolean {
+    return this.creations.values().some((site) => packageAt(site) === "effect");
   }
 }

@@ -10,6 +10,8 @@ export interface Leftover {
   readonly method: string;
   readonly call: number;
   readonly operation: Started;
+  /** The key of `RaceMemory.racers`. It has the method's name, because Effect's stack traces omit the callers of a helper. */
+  readonly key: string;
   /** The function's other operations, except for those that led to this one. Those that started closest to it come first. */
   readonly rivals: readonly Started[];
 }
@@ -26,7 +28,7 @@ export interface Probe {
 }
 
 export interface RaceMemory {
-  /** For each `origin` that has been examined, whether its operation takes part in a library's race. */
+  /** For each `Leftover.key` that has been examined, whether its operation takes part in a library's race. */
   readonly racers: Map<string, boolean>;
 }
 
@@ -37,7 +39,7 @@ const OPERATIONS_MAX = 5_000;
 export class Started {
   /** The operation whose result the function had got last. */
   readonly cause: Started | undefined;
-  /** For each operation of `chain`, its place among the operations with the same cause. */
+  /** For example, `.0.2` is the third operation that has started after the result of the function's first operation. */
   private readonly path: string;
   private readonly promised: Promised;
   private readonly tracedSite: Site;
@@ -105,7 +107,7 @@ export class Referees {
         [cause, index] = [started.get(promised), 0];
         return true;
       },
-      // Once a timer has fired, `excuses` is never called, and an interval would keep the probe running for long.
+      // A function that is still waiting when a timer fires counts as waiting. Without this end, an interval would keep the probe running.
       noteWakeUp: () => probe && endProbe(),
       excuses: (promised) => {
         if (probe !== undefined) {
@@ -117,12 +119,13 @@ export class Referees {
         if (this.probe !== undefined) return true;
         const operation = started.get(promised);
         if (operation === undefined) return false;
-        if (this.racers.get(operation.origin)) return true;
+        const key = `${method} ${operation.origin}`;
+        if (this.racers.get(key)) return true;
         const places = new Map(started.values().map((each, place) => [each, place]));
         const distanceOf = (each: Started): number => Math.abs(places.get(each)! - places.get(operation)!);
         const others = new Set(started.values()).difference(new Set(operation.chain));
         const rivals = [...others].sort((a, b) => distanceOf(a) - distanceOf(b));
-        this.leftover ??= { method, call, operation, rivals };
+        this.leftover ??= { method, call, operation, key, rivals };
         return false;
       },
     };

@@ -5,7 +5,7 @@ import { Effect } from "effect";
 import fc from "fast-check";
 import pLimit from "p-limit";
 import pSome from "p-some";
-import { defer, firstValueFrom, forkJoin, merge, race } from "rxjs";
+import { defer, firstValueFrom, forkJoin, merge, race, timer } from "rxjs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { failureOf } from "./failures.ts";
 
@@ -138,12 +138,37 @@ test("one helper can serve a race and a call without await", async () => {
   await expect(runOnce({ f }, tolerant)).rejects.toThrow("f returned while db.read(...) was still running");
 });
 
+test("one function's race does not excuse another function's use of the same helper", async () => {
+  const send = (millis) =>
+    Effect.promise(() => db.read()).pipe(Effect.andThen(Effect.promise(() => db.audit(millis))));
+  const f = async () => Effect.runPromise(Effect.race(send(0), send(900)));
+  async function g() {
+    Effect.runFork(send(900));
+    await db.read(100);
+  }
+  const body = (cluster) => cluster.call("f").then(() => cluster.call("g"));
+  await expect(runOnce({ f, g }, body)).rejects.toThrow("g returned while db.audit(...) was still running");
+});
+
 test.each([
   [
     "a promise that the first of several writes resolves",
     () => new Promise((resolve) => [0, 0].map(() => db.audit().then(resolve))),
   ],
   ["firstValueFrom in place of lastValueFrom", () => firstValueFrom(merge(...sources([db.audit, db.audit])))],
+  [
+    "the same inside a race with a deadline",
+    () => firstValueFrom(race(merge(...sources([db.audit, db.audit])), timer(5000))),
+  ],
+  [
+    "a limiter around Effect",
+    async () => {
+      const limit = pLimit(2);
+      const run = (code) => limit(() => Effect.runPromise(Effect.promise(code)));
+      for (let i = 0; i < 2; i++) void run(() => db.audit());
+      await run(() => db.read());
+    },
+  ],
   [
     "a limiter in which the function waits for any free slot",
     async () => {

@@ -98,15 +98,19 @@ describe("a method that returns no promise", () => {
     const db = external("db", () => ({
       table: () => table,
       disconnect() {},
+      count: vi.fn(),
       cached: (key) => key ?? Promise.resolve("key"),
       format: vi.fn(() => "text"),
       logger: { warn: vi.fn() },
     }));
     const report = async () => db.logger.warn("done");
+    async function skip(isDone) {
+      if (isDone) return db.count();
+    }
     async function f() {
       const orders = await db.table();
       await orders.query(await db.cached("key"));
-      await Promise.all([orders.count(), orders.release(), db.disconnect(), report()]);
+      await Promise.all([orders.count(), orders.release(), db.disconnect(), report(), skip(true)]);
       return db.format();
     }
     expect(await warningsOf(f)).toEqual([]);
@@ -127,6 +131,14 @@ describe("a mock that is configured outside a run", () => {
     configure(shop);
     expect(await warningsOf(f)).toEqual([LOST]);
     expect(await warningsOf(f, (cluster) => configure(shop) && tolerant(cluster))).toEqual([]);
+  });
+
+  test("causes no warning after a reset or a restore", async () => {
+    const [reset, restored] = [shopWith(), shopWith(() => async () => 0)];
+    reset.due.mockRejectedValueOnce(new Error("unused"));
+    reset.due.mockReset();
+    vi.spyOn(restored, "due").mockResolvedValue(5).mockRestore();
+    expect(await warningsOf(async () => [await reset.due(), await restored.due()])).toEqual([]);
   });
 
   test("explains a failure", async () => {

@@ -30,8 +30,9 @@ const CLEAN_UP = /\.(release|close|end|destroy|disconnect)$/;
 
 function mayBeRemote(name: string, { method, given, result }: Call): boolean {
   if (CLEAN_UP.test(name) && given.length === 0) return false;
-  // Code also awaits handles and their methods without need.
+  // A name with parentheses is that of a handle's method, such as `db.table().where`. Most of those only build a request.
   if (name.includes("()") && !isMock(method)) return false;
+  // Code often awaits a synchronous method that returns a handle.
   if (isObject(result) && (isProxy(result) || (!isBuiltIn(result) && methodsOf(result).length > 0)))
     return false;
   // A cache may return a promise only if it lacks the value.
@@ -50,7 +51,7 @@ export class SynchronousCalls {
 
 export function awaitedStubWarning({ name, site, isBareMock }: SynchronousCall): string | undefined {
   // Code such as `return logger.warn(...)` only leaves its function early.
-  const isLogger = Object.hasOwn(console, name.split(".").at(-1)!);
+  const isLogger = /\.(log|trace|debug|info|warn|error|fatal)$/.test(name);
   if (!isAwaited(site, isBareMock && !isLogger)) return undefined;
   const remedy = isBareMock
     ? "give the mock an async implementation, as in vi.fn(async () => {})"

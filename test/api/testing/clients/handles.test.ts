@@ -301,9 +301,6 @@ describe("a lazy query that extends Promise, as in postgres.js", () => {
         ...this.given.map((each) => (each instanceof Query ? each.text() : "?")),
       );
     }
-    values() {
-      return this;
-    }
     then(...handlers) {
       this.rows.push(this.text());
       this.resolve(this.text());
@@ -316,27 +313,13 @@ describe("a lazy query that extends Promise, as in postgres.js", () => {
       return Object.assign((strings, ...given) => new Query(rows, strings, given), { rows });
     });
 
-  test.each([
-    ["a fragment", (sql) => sql`insert ${sql`values (${1})`}`],
-    ["a further method", (sql) => sql`insert values (${1})`.values()],
-  ])("runs once, with faults and without a warning: %s", async (_, query) => {
+  test("runs once with its fragment, and gets faults without a warning", async () => {
     const [warnings, sql] = [warningsOf(), sqlOf()];
-    const f = async () => await query(sql);
+    const f = async () => await sql`insert ${sql`values (${1})`}`;
     expect([await resultOf(f), sql.rows.length]).toEqual(["insert values (?)", 1]);
     await checkEveryFault({ f }, (cluster) => cluster.call("f"), { faults: [] });
     await expect(writesOnce(f, sql)).rejects.toThrow("repeated");
     expect(warnings).toEqual([]);
-  });
-
-  test("can time out before the function awaits it", async () => {
-    const sql = sqlOf();
-    async function f({ sleep }) {
-      const query = sql`insert`;
-      await sleep("1s");
-      await query;
-    }
-    const body = (cluster) => cluster.call("f").catch(() => {});
-    expect(await checkEveryFault({ f }, body, { faults: ["timeout"] })).toMatchObject({ isComplete: true });
   });
 
   test("still needs an await if it has a fragment", async () => {
@@ -345,4 +328,20 @@ describe("a lazy query that extends Promise, as in postgres.js", () => {
       "never awaits sql(...)",
     );
   });
+});
+
+test("a subclass of Promise that starts immediately can be an unhandled rejection", async () => {
+  class Traced extends Promise {
+    then(...handlers) {
+      return super.then(...handlers);
+    }
+  }
+  const db = external("db", () => ({ put: () => Traced.resolve() }));
+  async function f({ sleep }) {
+    const put = db.put();
+    await sleep("1s");
+    await put;
+  }
+  const body = (cluster) => cluster.call("f").catch(() => {});
+  await expect(checkEveryFault({ f }, body)).rejects.toThrow("unhandled rejection");
 });
