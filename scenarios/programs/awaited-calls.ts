@@ -2,8 +2,10 @@
 
 import {
   isOfLibrary,
+  isOfUser,
   outsideFilesOf,
   type Position,
+  packageOf,
   positionsOfUser,
   type Site,
 } from "../../models/system/user-code/source-line.ts";
@@ -44,15 +46,19 @@ function useOf({ node, parent }: Syntax): Use {
 
 /** With `followsReturns`, a result also counts as awaited if the code returns it from an async function or to a caller that awaits it. */
 export function isAwaited(site: Site, followsReturns: boolean): boolean {
-  // A library often awaits a result only because it might be a promise.
-  if (isOfLibrary(outsideFilesOf(site)[0] ?? "")) return false;
+  // A library may ignore a callback's result, or await it only because it might be a promise. A retry helper does need that promise.
+  const outside = outsideFilesOf(site);
+  const end = outside.findIndex(
+    (file, i) => isOfLibrary(file) && (i === 0 || !/retry|backoff/.test(packageOf(file)!)),
+  );
+  const depth = outside.slice(0, end < 0 ? undefined : end).filter(isOfUser).length;
   const files = new SourceFiles();
   const useAt = (position: Position): Use =>
     uses.getOrInsertComputed(JSON.stringify(position), () => {
       const call = callAt(files.nodeAt(position));
       return call === undefined ? "other" : useOf(call);
     });
-  for (const position of positionsOfUser(site)) {
+  for (const position of positionsOfUser(site).slice(0, depth)) {
     const use = useAt(position);
     if (use !== "passed on" || !followsReturns)
       return use === "awaited" || (use === "returned" && followsReturns);

@@ -7,7 +7,9 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkEveryFault, external, runOnce } from "bokisim/testing";
+import { Effect } from "effect";
 import fc from "fast-check";
+import pRetry from "p-retry";
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { failureOf } from "./failures.ts";
 
@@ -91,6 +93,18 @@ describe("a method that returns no promise", () => {
     expect(await warningsOf(f)).toEqual([
       expect.stringContaining("db.connect().rollback(...) gets no faults"),
     ]);
+  });
+
+  test.each([
+    ["a retry helper", 1, (code) => pRetry(code)],
+    ["another library", 0, (code) => Effect.runPromise(Effect.sync(code))],
+  ])("in a callback of %s causes %i warnings", async (_, count, through) => {
+    const shop = external("shop", () => ({ async quote() {}, charge: vi.fn() }));
+    async function f() {
+      await shop.quote();
+      await through(() => shop.charge());
+    }
+    expect(await warningsOf(f)).toHaveLength(count);
   });
 
   test("causes no warning for a handle, a cache, a logger, or a value that the function returns", async () => {
