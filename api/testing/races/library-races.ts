@@ -29,8 +29,10 @@ export async function withLibraryRaces<Run extends RacedRun>(
   const run = await runTest();
   const { leftover, outcome, schedule } = run;
   if (!("error" in outcome) || !leftover?.rivals.length || racers.has(leftover.key)) return run;
-  const packages = await packagesAtReturn(leftover, schedule, runProbe);
-  const isRacer = packages.haveLoser && (await canWin(leftover, schedule, runProbe));
+  const packages = new RacePackages();
+  await probed({ leftover, planned: [], packages }, schedule, runProbe);
+  const losers = packages.openBranches();
+  const isRacer = losers.size > 0 && (await canWin(leftover, losers, schedule, runProbe));
   racers.set(leftover.key, isRacer);
   if (!isRacer) return run;
   const repeated = await withLibraryRaces(runTest, runProbe, { racers });
@@ -40,37 +42,40 @@ export async function withLibraryRaces<Run extends RacedRun>(
   return "error" in repeated.outcome && repeated.leftover !== undefined ? repeated : run;
 }
 
-async function packagesAtReturn(
-  leftover: Leftover,
+async function probed(
+  plan: Pick<Probe, "leftover" | "planned" | "packages">,
   schedule: Schedule,
   runProbe: RunProbe,
-): Promise<RacePackages> {
-  const packages = new RacePackages();
-  const probe: Probe = { leftover, planned: [], withheld: new Set(), packages, hasReturned: false };
-  await runProbe({ ...schedule, probe }).finally(() => packages.stop());
-  return packages;
+): Promise<Probe> {
+  const probe: Probe = { ...plan, withheld: new Set(), hasReturned: false };
+  await runProbe({ ...schedule, probe }).finally(() => plan.packages?.stop());
+  return probe;
 }
 
-/** Whether the function can return with the leftover's result when it could not without that result. */
-async function canWin(leftover: Leftover, schedule: Schedule, runProbe: RunProbe): Promise<boolean> {
+/** Whether the function can return with the leftover's result when it could not without it, because one of the branches `losers` then wins. */
+async function canWin(
+  leftover: Leftover,
+  losers: ReadonlySet<number>,
+  schedule: Schedule,
+  runProbe: RunProbe,
+): Promise<boolean> {
   // A fault can make an operation fail or miss a deadline, although it could otherwise win the race.
   const faults = schedule.faults.filter(
     ({ method, call }) => method !== leftover.method || call !== leftover.call,
   );
-  async function probeWithout(...planned: Started[]): Promise<Probe> {
-    const probe: Probe = { leftover, planned, withheld: new Set(), hasReturned: false };
-    await runProbe({ ...schedule, faults, probe });
-    return probe;
-  }
+  const probeWithout = (planned: Started[], packages?: RacePackages): Promise<Probe> =>
+    probed({ leftover, planned, packages }, { ...schedule, faults }, runProbe);
   // These are the other participants of a larger race, or other operations without an `await`.
   const needless: Started[] = [];
   for (const rival of leftover.rivals.slice(0, RIVALS_MAX)) {
     // The probe without the leftover comes first. If it leaves a module in a state that blocks the second probe, that looks like no race.
-    const control = await probeWithout(...needless, rival, leftover.operation);
+    const control = await probeWithout([...needless, rival, leftover.operation]);
     if (control.hasReturned) needless.push(rival);
     else if (control.withheld.delete(leftover.operation)) {
-      const { hasReturned, withheld } = await probeWithout(...needless, rival);
-      if (hasReturned && withheld.isSupersetOf(control.withheld)) return true;
+      const packages = new RacePackages();
+      const { hasReturned, withheld } = await probeWithout([...needless, rival], packages);
+      const isComparable = hasReturned && withheld.isSupersetOf(control.withheld);
+      if (isComparable && !losers.isSubsetOf(packages.openBranches())) return true;
     }
   }
   return false;

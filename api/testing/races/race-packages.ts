@@ -29,23 +29,23 @@ function isOfRace(site: Site): boolean {
 }
 
 export class RacePackages {
-  /** For each pending promise that code waits for, the stack traces with which it has added handlers. */
-  private readonly handlers = new Map<object, Site[]>();
+  /** The handlers that the function's code has added to promises, in order. */
+  private readonly handlers: { readonly promise: object; readonly site: Site }[] = [];
+  private readonly settled = new WeakSet<object>();
   /** For each pending promise that does not come from `then`, the stack trace of its creation. */
   private readonly creations = new Map<object, Site>();
   private stopHooks: (() => void) | undefined;
 
   watch(scope: Scope): void {
-    const settled = new WeakSet<object>();
     this.stopHooks = promiseHooks.createHook({
       init: (promise, parent) => {
         if (runningScope() !== scope) return;
         if (parent === undefined) this.creations.set(promise, captureSite());
-        else if (!settled.has(parent)) this.handlers.getOrInsert(parent, []).push(captureSite(FRAMES));
+        else if (!this.settled.has(parent))
+          this.handlers.push({ promise: parent, site: captureSite(FRAMES) });
       },
       settled: (promise) => {
-        settled.add(promise);
-        this.handlers.delete(promise);
+        this.settled.add(promise);
         this.creations.delete(promise);
       },
     }) as () => void;
@@ -55,9 +55,13 @@ export class RacePackages {
     this.stopHooks?.();
   }
 
-  /** Whether a race still has an open branch. That may not be the branch of the operation in question. */
-  get haveLoser(): boolean {
-    return this.handlers.values().some((sites) => sites.some(isOfRace));
+  /** The branches of races that have not ended. Branches are numbered in the order of their handlers, so two runs can be compared. */
+  openBranches(): Set<number> {
+    const isOpen = ({ promise }: { readonly promise: object }): boolean => !this.settled.has(promise);
+    // Most functions have no race, and formatting the stack traces of all their handlers would be slow.
+    if (!this.handlers.some((each) => isOpen(each) && isOfRace(each.site))) return new Set();
+    const branches = this.handlers.filter(({ site }) => isOfRace(site));
+    return new Set(branches.flatMap((each, number) => (isOpen(each) ? number : [])));
   }
 
   /** Effect adds the same handler inside and outside a race, so an effect that is still running looks like a loser too. */

@@ -23,7 +23,7 @@ export interface Probe {
   readonly planned: readonly Started[];
   /** The planned operations that have occurred again. */
   readonly withheld: Set<Started>;
-  readonly packages?: RacePackages;
+  readonly packages?: RacePackages | undefined;
   hasReturned: boolean;
 }
 

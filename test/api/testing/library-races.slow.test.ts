@@ -161,6 +161,14 @@ test.each([
     () => firstValueFrom(race(merge(...sources([db.audit, db.audit])), timer(5000))),
   ],
   [
+    "a promise that the first write resolves, as the winner of a real race",
+    () =>
+      COMBINATORS["Effect.race"]([
+        () => new Promise((resolve) => [0, 30].map((millis) => db.audit(millis).then(resolve))),
+        () => new Promise(() => {}),
+      ]),
+  ],
+  [
     "a limiter around Effect",
     async () => {
       const limit = pLimit(2);

@@ -12,7 +12,7 @@ export interface SynchronousCall {
   readonly name: string;
   readonly service: string;
   readonly site: Site;
-  /** Whether the method is a mock and has returned nothing, as one does that the test has not configured. */
+  /** Whether the method is a mock that has returned nothing, which is what an unconfigured mock does. */
   readonly isBareMock: boolean;
 }
 

@@ -6,7 +6,7 @@ import { isFunction, storedIn } from "../shapes.ts";
 /** For the function that creates a fake, what that fake has replaced and how to wrap it instead. */
 const installed = new WeakMap<object, readonly [replaced: string, remedy: string]>();
 
-/** Runs code that creates a fake or calls one of its methods. */
+/** Runs code that creates a fake or calls one of its methods, and notes whether that code replaces the global `fetch`. */
 export function watchingGlobalFetch<Value>(create: object, code: () => Value): Value {
   const before = storedIn(globalThis, "fetch");
   const value = code();
