@@ -3,7 +3,7 @@
 import type { TestDeployment } from "./deployment.ts";
 import { reportDoubt, reportWarning } from "./doubts.ts";
 import { replayOf } from "./failure.ts";
-import { awaitedStubWarning } from "./fakes/mocks/awaited-stubs.ts";
+import { awaitedStubWarnings } from "./fakes/mocks/awaited-stubs.ts";
 import type { Run } from "./run.ts";
 import { hasFailed } from "./shrink.ts";
 
@@ -25,7 +25,7 @@ const SHORTENED =
 /** Returns a function that takes each run, and reports each doubt once. */
 export function runDoubts(deployment: TestDeployment): (run: Run) => void {
   const reported = new Set<string>();
-  const examinedMethods = new Set<string>();
+  const newStubWarnings = awaitedStubWarnings();
   return (run) => {
     function once(report: typeof reportDoubt, text: string, hasReplay: boolean): void {
       if (reported.has(text)) return;
@@ -44,11 +44,7 @@ export function runDoubts(deployment: TestDeployment): (run: Run) => void {
     if (run.isShortened && !hasFailed(run)) once((text) => console.warn(text), SHORTENED, true);
     for (const warning of [...(run.wrapperWarnings ?? []), ...run.cautions])
       once((text) => console.warn(text), warning, false);
-    for (const call of run.synchronousCalls) {
-      const warning = examinedMethods.has(call.name) ? undefined : awaitedStubWarning(call);
-      examinedMethods.add(call.name);
-      if (warning !== undefined) console.warn(warning);
-    }
+    for (const warning of newStubWarnings(run.synchronousCalls)) console.warn(warning);
     for (const warning of run.unfoundedWarnings) reported.add(warning);
     for (const warning of run.warnings) once(reportWarning, warning, false);
   };

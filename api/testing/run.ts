@@ -319,7 +319,7 @@ function attempt(
       interruptedFake,
       warnings: [...services.warnings],
       cautions: [...services.cautions, ...(isUndisturbed ? bypassedIn(services) : [])],
-      synchronousCalls: [...services.synchronousCalls.byName.values()].filter(
+      synchronousCalls: services.synchronousCalls.all.filter(
         ({ service }) => services.hasOperations.get(service) !== false,
       ),
       expectedErrors: services.expectedErrors,

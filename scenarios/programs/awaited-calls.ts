@@ -1,5 +1,6 @@
 /** Reads from the user's source whether code awaits the result of a call, which a run cannot observe unless that result is a promise. */
 
+import type { Node } from "@babel/types";
 import {
   isOfLibrary,
   isOfUser,
@@ -9,11 +10,26 @@ import {
   positionsOfUser,
   type Site,
 } from "../../models/system/user-code/source-line.ts";
+import { laterMentionsOf } from "./error-handlers/declarations.ts";
 import { SourceFiles } from "./error-handlers/source-files.ts";
-import { closest, isCall, isFunction, isMember, nameOf, type Syntax } from "./error-handlers/syntax.ts";
+import {
+  childOf,
+  closest,
+  isCall,
+  isFunction,
+  isMember,
+  nameOf,
+  type Syntax,
+} from "./error-handlers/syntax.ts";
 
 /** `returned` is from an async function, whose promise would wait for the result. `passed on` is from any other function. */
 type Use = "awaited" | "returned" | "passed on" | "other";
+
+/** An expression whose value is the result, or a list that contains the result. */
+interface Flow {
+  readonly value: Syntax;
+  readonly isList: boolean;
+}
 
 /** Each test of a file would otherwise parse that file again. */
 const uses = new Map<string, Use>();
@@ -24,24 +40,66 @@ function callAt(syntax: Syntax | undefined): Syntax | undefined {
   return syntax.node.type === "Identifier" || isMember(syntax.node) ? callAt(syntax.parent) : undefined;
 }
 
-function useOf({ node, parent }: Syntax): Use {
+/** `Promise.all` and its relatives wait for the elements of a list, whereas `await` does not. */
+const isCombinator = (node: Node): boolean =>
+  isCall(node) && isMember(node.callee) && nameOf(node.callee.object) === "Promise";
+
+/** Returns the variable that gets a value through a declaration, an assignment or `push`. */
+function variableFor({ node, parent }: Syntax, isList: boolean): Flow | undefined {
   const outer = parent!.node;
-  if (outer.type === "AwaitExpression") return "awaited";
+  const isPushed = isCall(outer) && isMember(outer.callee) && nameOf(outer.callee) === "push" && !isList;
+  const target =
+    (outer.type === "VariableDeclarator" && outer.id) ||
+    (outer.type === "AssignmentExpression" && outer.right === node && outer.left) ||
+    (isPushed && isMember(outer.callee) && outer.callee.object);
+  return target && target.type === "Identifier"
+    ? { value: childOf(parent!, target), isList: isList || isPushed }
+    : undefined;
+}
+
+function useOfVariable({ value, isList }: Flow, followed: Set<Node>): Use {
+  const mentions = laterMentionsOf(value);
+  // Code often replaces the result of a cache with a promise.
+  if (
+    mentions.some(
+      ({ node, parent }) => parent!.node.type === "AssignmentExpression" && parent!.node.left === node,
+    )
+  )
+    return "other";
+  const found = mentions.map((each) => useOf({ value: each, isList }, followed));
+  if (found.includes("awaited")) return "awaited";
+  // A result that code also uses in other ways is probably data, such as an ID.
+  return (isList || found.length === 1 ? found.findLast((each) => each !== "other") : undefined) ?? "other";
+}
+
+function useOf({ value, isList }: Flow, followed: Set<Node>): Use {
+  const { node, parent } = value;
+  const outer = parent!.node;
+  const useOfOuter = (holdsList = isList): Use => useOf({ value: parent!, isList: holdsList }, followed);
+  if (outer.type === "AwaitExpression") return isList ? "other" : "awaited";
   if (outer.type === "ReturnStatement" || (isFunction(outer) && outer.body === node)) {
     // Code such as `if (done) return metrics.count()` often only leaves its function early, and ignores the result.
     const around = isFunction(outer)
       ? outer
       : closest(parent!, (each) => isFunction(each) || each.type === "IfStatement")?.node;
     if (around === undefined || !isFunction(around)) return "other";
-    return around.async ? "returned" : "passed on";
+    return !around.async ? "passed on" : isList ? "other" : "returned";
   }
+  if (outer.type === "ArrayExpression") return isList ? "other" : useOfOuter(true);
+  if (outer.type === "SpreadElement")
+    return parent!.parent!.node.type === "ArrayExpression"
+      ? useOf({ value: parent!.parent!, isList: true }, followed)
+      : "other";
+  if (isCombinator(outer)) return useOfOuter(false);
+  if (isMember(outer) && outer.object === node && /^(then|catch|finally)$/.test(nameOf(outer) ?? ""))
+    return isCall(parent!.parent!.node) ? useOf({ value: parent!.parent!, isList }, followed) : "other";
+  const variable = variableFor(value, isList);
+  if (variable !== undefined && !followed.has(node)) return useOfVariable(variable, followed.add(node));
   const yieldsIt =
     outer.type.startsWith("TS") ||
-    outer.type === "ArrayExpression" ||
     (outer.type === "ConditionalExpression" && outer.test !== node) ||
-    (outer.type === "LogicalExpression" && outer.right === node) ||
-    (isCall(outer) && isMember(outer.callee) && nameOf(outer.callee.object) === "Promise");
-  return yieldsIt ? useOf(parent!) : "other";
+    (outer.type === "LogicalExpression" && outer.right === node);
+  return yieldsIt ? useOfOuter() : "other";
 }
 
 /** With `followsReturns`, a result also counts as awaited if the code returns it from an async function or to a caller that awaits it. */
@@ -56,7 +114,7 @@ export function isAwaited(site: Site, followsReturns: boolean): boolean {
   const useAt = (position: Position): Use =>
     uses.getOrInsertComputed(JSON.stringify(position), () => {
       const call = callAt(files.nodeAt(position));
-      return call === undefined ? "other" : useOf(call);
+      return call === undefined ? "other" : useOf({ value: call, isList: false }, new Set());
     });
   for (const position of positionsOfUser(site).slice(0, depth)) {
     const use = useAt(position);

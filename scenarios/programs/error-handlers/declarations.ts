@@ -3,6 +3,7 @@
 import {
   childOf,
   childrenOf,
+  closest,
   contentsOf,
   isCall,
   isFunction,
@@ -42,6 +43,19 @@ export function declarationOf(name: string, scope: Syntax | undefined): Syntax |
   return (
     scope && (namesIn(scope).find(({ node }) => nameOf(node) === name) ?? declarationOf(name, scope.parent))
   );
+}
+
+/** Returns the later mentions of a variable, without those of other variables with the same name. */
+export function laterMentionsOf(variable: Syntax): Syntax[] {
+  const name = nameOf(variable.node)!;
+  const declaration = declarationOf(name, variable);
+  const scope = declaration && closest(declaration, (each) => isFunction(each) || each.type === "Program");
+  const isMention = (each: Syntax): boolean =>
+    each.node.type === "Identifier" &&
+    each.node.name === name &&
+    each.node.start! > variable.node.start! &&
+    declarationOf(name, each)?.node === declaration!.node;
+  return scope === undefined ? [] : contentsOf(scope).filter(isMention);
 }
 
 /** Returns the expression that initialises a variable, unless that is a parameter or part of a pattern. */

@@ -1,7 +1,5 @@
 /** Mocks that a search would otherwise leave untested without a warning. */
 
-// biome-ignore-all lint/suspicious/noThenProperty: the oracle notices an await through `then`.
-
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
@@ -34,9 +32,32 @@ async function warningsOf(f, body = tolerant) {
 describe("a method that returns no promise", () => {
   const CALLS = ["shop.charge(1)", "shop?.charge(1)", "shop\n.charge(\n1)", "shop['charge'](1)", "charge(1)"];
   const EXPRESSIONS = ["$", "($)", "true && $", "true ? $ : 0", "Promise.all([0, $])", "Promise.resolve($)"];
-  const DIRECT = ["await ($)", "$", "void ($)", "const x = await ($)", "await String($)", "$; await 0"];
+  const DIRECT = [
+    "await ($)",
+    "$",
+    "void ($)",
+    "const x = await ($)",
+    "await String($)",
+    "$; await 0",
+    "await [$]",
+    "const x = $; await shop.quote(); await x",
+    "let x; if (shop) x = $; await Promise.allSettled([x, 0])",
+    "const x = $; const y = x; await (async () => { await y; })()",
+    "const x = $; { const x = 0; await x; }",
+    "let x = $; x = shop.quote(); await x",
+    "const x = $; await shop.quote(String(x))",
+    "const xs = []; for (const _ of [1, 2]) xs.push($); await Promise.all(xs)",
+    "const xs = [$]; await Promise.all([0, ...xs])",
+    "const xs = []; xs.push($); await xs",
+    "shop.charge(0); await ($)",
+  ];
   const RETURNING = [
     "return $",
+    "await (async () => [$])()",
+    "const x = $; return x",
+    "await ($)?.catch(() => {})",
+    "($)?.catch(() => {})",
+    "const xs = [1].map(() => $); await Promise.all(xs)",
     "await (async () => $)()",
     "const helper = () => $; await helper()",
     "function helper() { return $; } helper()",
@@ -55,7 +76,7 @@ describe("a method that returns no promise", () => {
 
   /** Whether the function, outside any simulation, fails to end if the method's result never settles. */
   async function waits(functionFor) {
-    const shop = { quote: async () => {}, charge: () => ({ then() {} }) };
+    const shop = { quote: async () => {}, charge: () => new Promise(() => {}) };
     return Promise.race([functionFor(shop)().then(() => false), new Promise((to) => setImmediate(to, true))]);
   }
 
@@ -77,7 +98,7 @@ describe("a method that returns no promise", () => {
           expect(await warningsOf(functionFor(shop))).toEqual((await waits(functionFor)) ? [warning] : []);
         },
       ),
-      { seed: 1, numRuns: Number(process.env.STUB_RUNS ?? 60) },
+      { seed: 1, numRuns: Number(process.env.STUB_RUNS ?? 120) },
     ));
 
   test("causes a warning if only a fault leads to it, also on a connection", async () => {
