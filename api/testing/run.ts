@@ -75,9 +75,9 @@ export interface Run extends RunWithWrappers, RacedRun {
   readonly remedies: Remedies;
   /** See `CopiedEmitters`. */
   readonly lostSubscriptions: readonly string[];
-  /** The warnings of `Fills`, `CallOrder`, `ContextReads`, `LostSetups` and `LeftTimers`. */
+  /** The warnings of `Fills`, `CallOrder`, `ContextReads`, `LostSetups`, `LostData` and `LeftTimers`. */
   readonly guesses: readonly string[];
-  /** The warnings of `ContextReads` and `LostSetups`, and the hints of `TimerHints` and `LeftTimers`, which may explain a failure. */
+  /** The warnings of `ContextReads`, `LostSetups` and `LostData`, and the hints of `TimerHints` and `LeftTimers`, which may explain a failure. */
   readonly hints: readonly string[];
   /** Describes the bugs that have failed only a call, because they were inside an `AggregateError`, and each missing `await` that causes only a warning. */
   readonly hiddenBugs: readonly string[];
@@ -333,11 +333,13 @@ function attempt(
         services.order,
         services.contextReads,
         services.lostSetups,
+        services.lostData,
         cluster.leftTimers,
       ].flatMap(({ warnings }) => [...warnings.values()]),
       hints: [
         ...services.contextReads.warnings.values(),
         ...services.lostSetups.warnings.values(),
+        ...services.lostData.warnings.values(),
         ...services.timerHints.hintsAt(running.simulation.nowNanos, services.inherited),
         ...cluster.leftTimers.hints,
         ...services.threadPoolHints,

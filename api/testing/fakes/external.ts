@@ -64,6 +64,7 @@ export function external<Fake extends object>(
     obeysSignals: options?.obeysSignals,
     onTimeout: options?.onTimeout,
     current,
+    fake: current,
     isIndirect: false,
     isOrdered: false,
     connection: options?.singleConnection ? declaredConnection() : undefined,

@@ -42,6 +42,8 @@ export interface Part
   /** See `ExternalOptions`. */
   readonly addsRemoteMethods: boolean | undefined;
   current(): unknown;
+  /** Returns the whole fake. */
+  readonly fake: () => unknown;
   /** Each returns one of the objects through which code has reached this part. */
   readonly holders: readonly (() => unknown)[];
   /** Whether the name is shortened, so that it may also be that of a part with other methods. */

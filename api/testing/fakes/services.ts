@@ -38,6 +38,7 @@ import { ReturnedCallbacks } from "./identity/returned.ts";
 import { StoredWrappers } from "./identity/stored-wrappers.ts";
 import { Members } from "./members.ts";
 import { SynchronousCalls } from "./mocks/awaited-stubs.ts";
+import { LostData } from "./mocks/lost-data.ts";
 import { LostSetups } from "./mocks/lost-setups.ts";
 import type { CallWithCallback } from "./node-callbacks.ts";
 import type { PredictedCall } from "./overloads.ts";
@@ -185,6 +186,7 @@ export class Services {
   readonly failsLikeFetch: string | undefined;
   readonly synchronousCalls: SynchronousCalls = new SynchronousCalls();
   readonly lostSetups: LostSetups = new LostSetups();
+  readonly lostData: LostData;
   /** For each service whose fake this run has created, the function that creates it. */
   readonly created: Map<string, object> = new Map();
   /** The synchronous methods that have started asynchronous work, each with its service. */
@@ -230,6 +232,7 @@ export class Services {
     );
     this.escapes = watchesEscapes ? new Escapes(this) : undefined;
     this.connections = new Connections(this, simulation);
+    this.lostData = new LostData(learnt);
     this.fills = new Fills(learnt);
     this.handedBack = new HandedBack(learnt);
     this.remedies = new Remedies(learnt);

@@ -20,6 +20,7 @@ import { CONSTRUCTORS } from "./events/remedies.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
 import { noticeMisreads } from "./misreads.ts";
 import { watchingGlobalFetch } from "./mocks/installed-mocks.ts";
+import { noteEarlyHandle, noteEarlyUse } from "./mocks/lost-data.ts";
 import { forgetEarlySetup, isConfiguring, noteEarlySetup } from "./mocks/lost-setups.ts";
 import { CallbackStyle, callsBackEntry, noteCall, noticingHandler } from "./node-callbacks.ts";
 import { FRAMES, Operation } from "./operation.ts";
@@ -119,6 +120,8 @@ export function standIn(
         const member = fields?.has(key) ? fields.get(key) : memberOf(part, key);
         if (CLASS_KEYS.includes(key) || (!isFunction(member) && runningActivation() !== undefined))
           noteBorrowing(part, trap, key);
+        if (typeof member === "object" && member !== null && !parts.has(member))
+          noteUseByTest({ ...part, name: `${part.name}.${String(key)}` });
         return member;
       },
       set(_, key, value) {
@@ -185,6 +188,12 @@ function noteSetup(part: Part, member: unknown): void {
   else services.lostSetups.noteSetup(part);
 }
 
+function noteUseByTest(part: Part): void {
+  const services = currentServices();
+  if (services === undefined) noteEarlyUse(part);
+  else if (runningActivation() === undefined) services.lostData.noteUseByBody(part);
+}
+
 function noteBorrowing({ name, current }: Part, trap: AnyFunction, key?: PropertyKey): void {
   if (!mayBorrow(trap, key)) return;
   const services = currentServices();
@@ -216,6 +225,8 @@ function readMember({ name, current }: Part, key: string | symbol): unknown {
   );
 }
 
+const SINON_RESETS: readonly PropertyKey[] = ["reset", "resetHistory", "resetBehavior"];
+
 function memberOf(part: Part, key: string | symbol): unknown {
   const owner = part.current();
   function current(): unknown {
@@ -224,6 +235,9 @@ function memberOf(part: Part, key: string | symbol): unknown {
     return services?.escapes ? services.callbacks.unwatched(member) : member;
   }
   if (isForeign(owner, key)) {
+    // These methods of Sinon set fields of their stub, which a stand-in refuses outside a run.
+    if (currentServices() === undefined && isMock(owner) && SINON_RESETS.includes(key))
+      return (current() as Method | undefined)?.bind(owner);
     const escapes = runningActivation() && currentServices()?.escapes;
     return escapes && typeof key === "symbol" ? escapes.memberOf(part.name, key, current()) : current();
   }
@@ -447,9 +461,13 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     const wrapped = given.find((each) => isFunction(each) && services?.callbacks.isWrapped(each));
     const captured = services?.stored.locator.hasCaptured(current()) ? "wrapper" : undefined;
     const passes = wrapped === undefined ? captured : known(wrapped) === wrapped ? "original" : "wrapper";
+    noteUseByTest(part);
     if (services === undefined) {
       forgetEarlySetup(part);
-      return callOutsideFunctions(part, given, direct);
+      const result = callOutsideFunctions(part, given, direct);
+      const handle = parts.get(result as object);
+      if (handle !== undefined && handle.current() !== owner()) noteEarlyHandle(part);
+      return result;
     }
     return callOutsideFunctions(part, given, () =>
       services.strays.inFake(service, given.some(isFunction), () =>
@@ -465,6 +483,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     );
   services.stored.isOutdated = true;
   services.lostSetups.noteCall(part, current);
+  services.lostData.noteCall(part);
   services.returned.noteCalled(current() as Method);
   if (part.isIndirect && !services.usesV3()) return direct();
   const { learnt, hasOperations } = services;

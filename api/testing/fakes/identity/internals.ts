@@ -18,6 +18,12 @@ export interface Internals {
 const NONE: Internals = { scopes: [], others: [] };
 const FOLLOWED = /^(#|\[\[(Target|TargetFunction|BoundThis|BoundArgs)\]\])/;
 
+/** Only a private field keeps a primitive value, because callers expect an object or nothing in an internal slot. */
+function argumentFor(member: Runtime.InternalPropertyDescriptor | undefined): Runtime.CallArgument {
+  const { objectId, value } = member?.value ?? {};
+  return objectId ? { objectId } : member?.name.startsWith("#") ? { value } : {};
+}
+
 export function internalsOf(value: object): Internals {
   if (!connect()) return NONE;
   return withIdOf(value, (objectId) => {
@@ -33,7 +39,7 @@ export function internalsOf(value: object): Internals {
     const others = [...internalProperties, ...privateProperties].filter(({ name }) => FOLLOWED.test(name));
     inBox(
       "function (scopes = [], handler, result, ...others) { this.value = { scopes: Array.from(scopes), handler, result, others }; }",
-      [...slots, ...others].map((each) => (each?.value?.objectId ? { objectId: each.value.objectId } : {})),
+      [...slots, ...others].map(argumentFor),
     );
     const read = box.value as Omit<Internals, "others"> & { readonly others: unknown[] };
     // The list of bound arguments is a copy. Freezing it tells a scan that it cannot replace an element.

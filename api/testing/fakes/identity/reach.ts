@@ -41,6 +41,8 @@ export interface View {
   /** Returns the value that a closure will find in a variable which has `value` now. */
   variable(closure: Method, name: string, value: unknown): unknown;
   readonly promises: PromiseResults;
+  /** Called for each reference to a primitive value. */
+  notePrimitive?(value: unknown): void;
 }
 
 interface Step {
@@ -78,7 +80,7 @@ export function memberOf(holder: object, key: PropertyKey): PropertyDescriptor |
 export function reachOf(
   roots: unknown[],
   targets: ReadonlySet<object>,
-  { isClosed, variable, promises }: View,
+  { isClosed, variable, promises, notePrimitive }: View,
   budget = Infinity,
   methods: readonly string[] = [],
 ): Reach {
@@ -109,12 +111,13 @@ export function reachOf(
   /** `holder` is undefined if the reference cannot be changed. */
   function meet(value: unknown, holder?: object): void {
     reach.work++;
-    if (isObject(value) && targets.has(value)) {
+    if (!isObject(value)) notePrimitive?.(value);
+    else if (targets.has(value)) {
       reach.found.add(value);
       reach.workAtLastFind = reach.work;
       if (holder === undefined) reach.fixed.add(value);
       else reach.holders.add(holder);
-    } else if (isObject(value) && !seen.has(value) && !isClosed(value)) {
+    } else if (!seen.has(value) && !isClosed(value)) {
       seen.add(value);
       const size = sizeOf(value);
       if (size < WORK_MAX) next.push({ size, run: () => visit(value) });
