@@ -27,6 +27,7 @@ import { type InContext, withEntered, withUserContext } from "../../../scenarios
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { PendingOperation } from "./call-order.ts";
+import { type ChainLabel, labelOf } from "./chain-labels.ts";
 import { isDeclared } from "./connections.ts";
 import { clientCopy } from "./copies/client-copy.ts";
 import { FilledArguments, type Sent } from "./copies/filled-arguments.ts";
@@ -56,7 +57,8 @@ const EARLY_COMMIT = /^(TransactionInactive|PrematureCommit)Error$/;
 
 export interface Callee extends ExternalTarget {
   /** The call that a trace shows for a query builder, whose `await` has neither arguments nor a source line. */
-  readonly origin?: { readonly given: unknown[]; readonly site: Site } | undefined;
+  readonly origin?: { readonly label: string; readonly given: unknown[]; readonly site: Site } | undefined;
+  readonly label?: ChainLabel | undefined;
   /** Set if the call has a callback. */
   readonly style?: CallbackStyle | undefined;
   /** The function that creates the fake. */
@@ -416,8 +418,11 @@ export class Operation implements Passer {
     }
     const traced = caller.operation(target.name, shown, this.site);
     this.traced = traced;
-    if (traced !== undefined) caller.attribute(request, traced);
-    if (traced !== undefined) traced.data = { given: shown.map(showData).join(", ") };
+    if (traced !== undefined) {
+      caller.attribute(request, traced);
+      traced.data = { given: shown.map(showData).join(", ") };
+      traced.label = target.name.replace(callee.name, () => callee.origin?.label ?? labelOf(callee));
+    }
     const error = (yield* askTest(request)).failed && new OperationError(`${target.name} failed: timeout`);
     if (traced !== undefined && !this.isAborted) this.traceReply(traced, error ? { error } : this.outcome);
     if (error) throw services.usesV3() ? Object.assign(error, { code: "ETIMEDOUT" }) : error;

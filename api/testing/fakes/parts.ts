@@ -2,6 +2,7 @@
 
 import { runningActivation } from "../../../models/async/activation.ts";
 import { runningScope } from "../../../models/async/scope.ts";
+import { labelAfter } from "./chain-labels.ts";
 import type { Snapshot } from "./copies/snapshot.ts";
 import { usesRelays } from "./events/listeners.ts";
 import { PROMISES, STREAMS } from "./events/remedies.ts";
@@ -38,6 +39,7 @@ export interface Part
     | "isOrdered"
     | "connection"
     | "origin"
+    | "label"
   > {
   /** See `ExternalOptions`. */
   readonly addsRemoteMethods: boolean | undefined;
@@ -91,6 +93,12 @@ export function handedBack(value: unknown, { service }: Part): unknown {
 export function resultOf(part: Part): Part {
   const name = `${part.name}()`.replace(/(\..+\(\))\1$/, "$1");
   return { ...part, name, sharesName: part.sharesName || name !== `${part.name}()`, origin: undefined };
+}
+
+/** Like `resultOf`, for a synchronous call, whose arguments a trace shows only as a part of a later operation. */
+export function handleFrom(part: Part, given: readonly unknown[], result: unknown): Part {
+  const handle = resultOf(part);
+  return isObject(result) ? { ...handle, label: labelAfter(part, given, handle.name) } : handle;
 }
 
 /** Returns the function to show in place of a value in the body or after a run, if the test may compare it. */

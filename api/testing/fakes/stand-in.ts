@@ -9,6 +9,7 @@ import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { CLASS_KEYS, exposeBetweenRuns, mayBorrow } from "./borrowed-methods.ts";
+import { labelOf } from "./chain-labels.ts";
 import { asConnection, beginsTransaction } from "./connections.ts";
 import { clientCopy } from "./copies/client-copy.ts";
 import { isAllPrivate } from "./copies/private-state.ts";
@@ -27,6 +28,7 @@ import { FRAMES, Operation } from "./operation.ts";
 import { entryOfCall } from "./overloads.ts";
 import {
   handedBack,
+  handleFrom,
   hasPendingPromise,
   isAwaitedStream,
   isHandle,
@@ -571,9 +573,9 @@ function callMethod(part: Part, passed: unknown[]): unknown {
   }
   if (!startsWork && !isNodeStyle) services.synchronousCalls.note(part, { method, given, result });
   const signals = [...(part.signals ?? []), ...signalsAmong(passed, part.obeysSignals)];
-  const handle = { ...resultOf(part), signals, current: oncePerRun(direct, result) };
+  const handle = { ...handleFrom(part, passed, result), signals, current: oncePerRun(direct, result) };
   return isThenable(result)
-    ? standIn({ ...handle, origin: { given, site: captureSite(FRAMES) } })
+    ? standIn({ ...handle, origin: { label: labelOf(part), given, site: captureSite(FRAMES) } })
     : exposed(handle);
 }
 
@@ -594,7 +596,7 @@ function callOutsideFunctions(part: Part, given: readonly unknown[], call: () =>
   const { result, isHandled } = watchingGlobalFetch(part.create, () => noticingHandler(call, given));
   const services = currentServices();
   // A module may keep a handle such as `db.collection("users")`, so each run repeats the call.
-  const handle = { ...resultOf(part), current: oncePerRun(call, result) };
+  const handle = { ...handleFrom(part, given, result), current: oncePerRun(call, result) };
   if (!isThenable(result)) return exposed(handle);
   const isInFake = services !== undefined && runningScope() === services.scope;
   if (isInFake) {

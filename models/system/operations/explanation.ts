@@ -133,7 +133,7 @@ export function textOf(event: TraceEvent): string {
 const shortened = (text: string): string =>
   text.length > VALUE_LENGTH_MAX ? `${text.slice(0, VALUE_LENGTH_MAX - 3)}...` : text;
 
-const callText = ({ name, given }: TracedOperation): string => `${name}(${shortened(given)})`;
+const callText = ({ name, label = name, given }: TracedOperation): string => `${label}(${shortened(given)})`;
 
 function lineOf(operation: TracedOperation | undefined): string {
   const line = operation && sourceLineOf(operation.site);

@@ -11,6 +11,8 @@ export type Outcome = { readonly value: unknown } | { readonly error: unknown };
 export interface TracedOperation {
   readonly kind: "operation";
   readonly name: string;
+  /** The name with the arguments of the calls in it, as in `db.table("users").get`. */
+  label?: string;
   readonly given: string;
   readonly site: Site;
   /** Undefined while the operation has no result. */

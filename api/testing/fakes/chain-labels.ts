@@ -1,0 +1,55 @@
+/**
+ * Lets a trace show the arguments of a chain such as `db("orders").where("id", 1).update(...)`. A part's name omits them, because the
+ * search must recognise the same method in other calls and runs.
+ */
+
+import { showArgument } from "../../../models/system/operations/show-value.ts";
+import { isProxy } from "../../../sim/structures/plain-data.ts";
+import { isObject, isOptions, memberOf } from "./shapes.ts";
+
+/** The text that replaces the start of a part's name. */
+export interface ChainLabel {
+  readonly replaces: string;
+  readonly text: string;
+}
+
+interface Named {
+  readonly name: string;
+  readonly label?: ChainLabel | undefined;
+}
+
+const ARGUMENT_LENGTH_MAX = 40;
+/** A loop can extend a chain without limit. */
+const LENGTH_MAX = 160;
+const FIELDS_MAX = 8;
+
+/** An object of a library, such as the schema of a table, would fill the line. Reading it could also run a getter. */
+function isSmallData(value: unknown, depth = 2): boolean {
+  if (!isObject(value)) return true;
+  if (depth === 0 || isProxy(value) || !isOptions(value)) return false;
+  if (Array.isArray(value) && value.length > FIELDS_MAX) return false;
+  const members = Object.keys(value).map((key) => memberOf(value, key));
+  return (
+    members.length <= FIELDS_MAX && members.every((each) => !each.get && isSmallData(each.value, depth - 1))
+  );
+}
+
+function shownArgument(value: unknown): string {
+  const text = isSmallData(value) ? showArgument(value) : "...";
+  return text.length > ARGUMENT_LENGTH_MAX ? `${text.slice(0, ARGUMENT_LENGTH_MAX - 3)}...` : text;
+}
+
+export const labelOf = ({ name, label }: Named): string =>
+  label !== undefined && name.startsWith(label.replaces)
+    ? label.text + name.slice(label.replaces.length)
+    : name;
+
+/** Returns the label for the result of a synchronous call. */
+export function labelAfter(
+  method: Named,
+  given: readonly unknown[],
+  resultName: string,
+): ChainLabel | undefined {
+  const text = `${labelOf(method)}(${given.map(shownArgument).join(", ")})`;
+  return text.length > LENGTH_MAX ? undefined : { replaces: resultName, text };
+}
