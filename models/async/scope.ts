@@ -143,6 +143,8 @@ export class Scope {
   toleratedOperation: Pick<Promised, "name" | "site"> | undefined;
   /** The first bug, such as a `TypeError`, inside an `AggregateError` that the code did not catch. */
   hiddenBug: unknown;
+  /** The callbacks that run even if the code has ended or failed, at most one for each key. No request of theirs is sent then. */
+  readonly finalizers: Map<object, () => void> = new Map();
   /** Rejects the promise of each open operation. */
   private readonly rejections = new Set<(error: Error) => void>();
   /** Set by `unwind`. */
@@ -226,6 +228,7 @@ export class Scope {
     } finally {
       running = undefined;
     }
+    this.finalize();
   }
 
   /** Calls async code, and later `done` with its outcome. */
@@ -272,7 +275,19 @@ export class Scope {
       if (callback === undefined) return;
       this.turn(callback);
     }
-    if (this.failure !== undefined) throw this.failure.error;
+    const { failure } = this;
+    this.finalize();
+    if (failure !== undefined) throw failure.error;
+  }
+
+  private finalize(): void {
+    let left = FINALIZERS_MAX;
+    // The iterator of a Map also visits the entries that a callback adds.
+    for (const [key, callback] of this.finalizers) {
+      this.finalizers.delete(key);
+      if (left-- === 0) return;
+      this.turn(callback);
+    }
   }
 
   /** Runs the callback of a timer that has outlived the code. Throws the error of `fail`, unless the call has crashed. */
@@ -395,5 +410,8 @@ const REFUSALS_MAX = 100;
 /** A stack trace for each race would slow down a loop of them. */
 const RACES_MAX = 100;
 
+/** An endless loop can keep adding finalizers. */
+const FINALIZERS_MAX = 100;
+
 const NOTHING_SHARED =
-  "Calls run in separate processes, so they cannot share a promise or a lock through a module variable, and they cannot wait for real I/O, import() or Node's thread pool. node:crypto uses that pool in a function such as scrypt that was saved before the run; call a synchronous function instead, or import bokisim before the module that calls promisify(scrypt). A limiter or a mutex in a module variable is shared by all simulated processes, and a crashed call never releases it; create it inside the function. If the promise only caches a read, a test can fill that cache with a call in cluster.withoutFaults(...)";
+  "Calls run in separate processes, so they cannot share a promise or a lock through a module variable, and they cannot wait for real I/O, import() or Node's thread pool. node:crypto uses that pool in a function such as scrypt that was saved before the run; call a synchronous function instead, or import bokisim before the module that calls promisify(scrypt). A limiter or a mutex in a module variable is shared by all simulated processes, and a crashed call never releases it; create it inside the function. The same applies to a client that merges equal requests, as Apollo and urql do. If the promise only caches a read, a test can fill that cache with a call in cluster.withoutFaults(...)";

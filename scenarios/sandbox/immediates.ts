@@ -3,6 +3,7 @@
 import type { Scope } from "../../models/async/scope.ts";
 import { captureSite } from "../../models/system/user-code/source-line.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
+import type { AnyFunction } from "./patches.ts";
 
 /** After this many immediates at one instant, the next takes time. */
 const BATCH = 500;
@@ -43,4 +44,13 @@ export function immediateNanos(scope: Scope): Nanos {
   const forTimer = hasTimer ? Math.floor((nowNanos - loop.sinceNanos) / 64) : 0;
   loop.waitNanos = Math.max(BATCH_NANOS, scope.isWaiting ? 2 * loop.waitNanos : forTimer);
   return loop.waitNanos;
+}
+
+/**
+ * Bluebird runs the handlers of all its promises from one immediate, and sets no other until that one has fired. Dropping it at the end of a
+ * call would therefore stop every Bluebird promise in the process. `fire` must do nothing if the immediate has already fired.
+ */
+export function keepIfScheduler(scope: Scope, callback: AnyFunction, fire: () => void): void {
+  if (Function.prototype.toString.call(callback).includes("._drainQueues()"))
+    scope.finalizers.set(callback, fire);
 }

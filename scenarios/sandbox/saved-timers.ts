@@ -5,7 +5,7 @@
 
 import timers from "node:timers";
 import type { Scope } from "../../models/async/scope.ts";
-import { immediateNanos } from "./immediates.ts";
+import { immediateNanos, keepIfScheduler } from "./immediates.ts";
 import type { AnyFunction } from "./patches.ts";
 import { nanosOf, SimulatedTimeout, twinned } from "./simulated-timers.ts";
 
@@ -34,6 +34,7 @@ export function simulateRealTimer(scope: Scope, real: RealTimer): boolean {
     (callback as AnyFunction).bind(real),
     real._timerArgs ?? real._argv ?? [],
   );
+  if (isImmediate) keepIfScheduler(scope, callback as AnyFunction, twin._onTimeout as () => void);
   twinned.add(real);
   let isCleared = false;
   Object.defineProperties(real, {

@@ -5,7 +5,7 @@ import timerPromises from "node:timers/promises";
 import { promisify } from "node:util";
 import { runningScope, type Scope } from "../../models/async/scope.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
-import { immediateNanos } from "./immediates.ts";
+import { immediateNanos, keepIfScheduler } from "./immediates.ts";
 import type { AnyFunction, Patches } from "./patches.ts";
 import { TimerCallback } from "./timer-callback.ts";
 import { originOf } from "./timer-origin.ts";
@@ -190,12 +190,11 @@ export function simulateTimers(patches: Patches): void {
         (scope, [callback, millis, ...given]) =>
           new SimulatedTimeout(scope, nanosOf(millis), name === "setInterval", callback, given),
       );
-    patches.simulate(
-      owner,
-      "setImmediate",
-      (scope, [callback, ...given]) =>
-        new SimulatedImmediate(scope, immediateNanos(scope), false, callback, given),
-    );
+    patches.simulate(owner, "setImmediate", (scope, [callback, ...given]) => {
+      const immediate = new SimulatedImmediate(scope, immediateNanos(scope), false, callback, given);
+      keepIfScheduler(scope, callback, immediate._onTimeout as () => void);
+      return immediate;
+    });
     for (const name of ["setTimeout", "setImmediate"] as const)
       Object.defineProperty(owner[name], promisify.custom, { value: timerPromises[name] });
     for (const name of ["clearTimeout", "clearInterval", "clearImmediate"])
