@@ -1,7 +1,7 @@
 /** Recognises the comparisons that look for a real client's lost reply, and decides whether an error satisfies one. */
 
 import { testsForNoReply } from "../../../scenarios/programs/error-handlers/branches.ts";
-import type { Comparison } from "../../../scenarios/programs/error-handlers/comparisons.ts";
+import { type Comparison, RPC_STATUS } from "../../../scenarios/programs/error-handlers/comparisons.ts";
 import { type Syntax, textOf } from "../../../scenarios/programs/error-handlers/syntax.ts";
 import { isObject } from "../fakes/shapes.ts";
 import { suggestsLostReply } from "../fakes/timeouts/client-kinds.ts";
@@ -29,7 +29,11 @@ function suggestsError(term: string, { kind, fields }: Comparison): boolean {
   if (kind === "class") return false;
   const isOfMessage =
     fields.length === 0 ? kind !== "equality" : fields.some((each) => each.endsWith("message"));
-  return CODE.test(term) || (isOfMessage && MESSAGE.test(term) && !/lock|statement|pool/i.test(term));
+  return (
+    CODE.test(term) ||
+    RPC_STATUS.test(term) ||
+    (isOfMessage && MESSAGE.test(term) && !/lock|statement|pool/i.test(term))
+  );
 }
 
 /** Returns the terms of a comparison that suggest a real client's error for a request that may have taken effect. */
@@ -58,6 +62,7 @@ export const isOfSocket = (comparison: Comparison): boolean =>
 /** Whether a class is the base of an SDK's errors. Many programs have an `APIError` of their own. */
 const isBaseClass = ({ word, at }: Comparison): boolean =>
   /^(OpenAI|Anthropic|Stripe|Mongo)Error$/.test(word) ||
+  (/^(Rest|Connect)Error$/.test(word) && /@(azure|connectrpc)\//.test(at.file.text)) ||
   (word === "APIError" && /openai|anthropic/i.test(at.file.text));
 
 /** Whether a test for an SDK's base class accepts its errors of connections. They lack the status or the code that `code` may require. */

@@ -31,6 +31,7 @@ import {
   textsOf,
 } from "./real-errors.ts";
 import { retryOf } from "./retry-chains.ts";
+import { sdkRetryWarning } from "./sdk-retries.ts";
 
 /** A call that has timed out. Its error and its stack trace are kept as text, because the objects would keep the whole run in memory. */
 interface Loss extends Omit<LostCall, "error"> {
@@ -186,6 +187,14 @@ export class UnreachedHandlers {
       if (wanted.length === 0 || fresh.length === 0) continue;
       console.warn(warningOf(wanted, fresh));
       for (const { service } of fresh) warned.add(service);
+    }
+    for (const [service, losses] of Map.groupBy(this.losses, (each) => each.service)) {
+      if (warned.has(service) || losses.some(({ form }) => form !== "own")) continue;
+      // Another version of the SDK may accept bokisim's error.
+      const warning = losses.some(({ isRetried }) => isRetried)
+        ? undefined
+        : losses.map(sdkRetryWarning).find(Boolean);
+      if (warning !== undefined) console.warn(warning);
     }
   }
 }

@@ -32,6 +32,9 @@ type Constant = Pick<Comparison, "word"> & { readonly isPattern?: true };
 /** Bounds the nesting of collections, which can be cyclic. */
 const DEPTH_MAX = 8;
 
+/** The constants of gRPC and Connect for a lost connection. Without its enum, such a name could mean anything. */
+export const RPC_STATUS: RegExp = /\b(Code\.(Unavailable|DeadlineExceeded)|[sS]tatus\.UNAVAILABLE)$/;
+
 const FIELD = /(cause\b[^.|]*\.)?\b(code|errno|name|type|message)\b/g;
 
 /** Returns a handler's nodes and those of the functions that it uses. An async function counts only if it gets the error. */
@@ -58,6 +61,7 @@ export function codeOf(handler: Syntax, values: Values): Syntax[] {
 function constantsOf(given: Syntax, values: Values, depth = 0): Constant[] {
   const syntax = values.of(given);
   if (depth > DEPTH_MAX) return [];
+  if (syntax === undefined && RPC_STATUS.test(textOf(given))) return [{ word: textOf(given) }];
   // A library's constant, such as `AxiosError.ECONNABORTED`, and a numeric one, such as `DEADLINE_EXCEEDED`, count by their names.
   if (syntax === undefined || syntax.node.type === "NumericLiteral")
     return /^[A-Z_]+$/.test(nameOf(given.node) ?? "") ? [{ word: nameOf(given.node)! }] : [];
