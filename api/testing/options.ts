@@ -91,6 +91,7 @@ const SERVICE_RULES: Readonly<Record<keyof ExternalOptions, Rule>> = {
   sharesAsyncContext: BOOLEAN,
   addsRemoteMethods: BOOLEAN,
   obeysSignals: BOOLEAN,
+  streamsBodies: BOOLEAN,
   onTimeout: ["a function", (value) => typeof value === "function"],
 };
 

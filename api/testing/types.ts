@@ -111,6 +111,11 @@ export interface ExternalOptions {
    */
   readonly obeysSignals?: boolean | undefined;
   /**
+   * Whether each read of a `Response`'s body or of a readable stream in a result is an operation, so that a connection can fail between
+   * two chunks. By default, reads get no faults, and reading a streamed body causes a warning. `false` omits that warning.
+   */
+  readonly streamsBodies?: boolean | undefined;
+  /**
    * Gets the error of an injected timeout, and throws or returns what the real client would. `fetch` throws a `TypeError`, and
    * Supabase returns `{ data: null, error }`. By default, the call rejects with that error.
    */

@@ -62,6 +62,7 @@ export function external<Fake extends object>(
     sharesAsyncContext: options?.sharesAsyncContext,
     addsRemoteMethods: options?.addsRemoteMethods,
     obeysSignals: options?.obeysSignals,
+    streamsBodies: options?.streamsBodies,
     onTimeout: options?.onTimeout,
     current,
     fake: current,

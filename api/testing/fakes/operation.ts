@@ -48,6 +48,7 @@ import {
   tagOf,
 } from "./shapes.ts";
 import { ignoredSignal, signalsAmong, untilAborted } from "./signals.ts";
+import { READ } from "./streams/remote-bodies.ts";
 
 /** An SDK has many frames between the user's code and its transport. */
 export const FRAMES = 30;
@@ -59,6 +60,8 @@ export interface Callee extends ExternalTarget {
   /** The call that a trace shows for a query builder, whose `await` has neither arguments nor a source line. */
   readonly origin?: { readonly label: string; readonly given: unknown[]; readonly site: Site } | undefined;
   readonly label?: ChainLabel | undefined;
+  /** With `streamsBodies`, the call that has returned a stream. The stack trace of a read often lacks the user's code. */
+  readonly opener?: { readonly site: Site; readonly signals: readonly AbortSignal[] } | undefined;
   /** Set if the call has a callback. */
   readonly style?: CallbackStyle | undefined;
   /** The function that creates the fake. */
@@ -114,6 +117,8 @@ function leaveToFake(shared: unknown): void {
 /** The contexts in which fakes have invoked callbacks, if they also have the values of those callbacks' callers. */
 const extendedContexts = new WeakSet<InContext>();
 
+const isBodyRead = ({ name, opener }: Callee): boolean => opener !== undefined && name.endsWith(READ);
+
 function failLikeFetch(cause: Error): never {
   throw new TypeError("fetch failed", { cause });
 }
@@ -127,7 +132,7 @@ export class Operation implements Passer {
   private readonly caller: TracedCall = tracedCall()!;
   readonly site: Site;
   /** The same with the functions that await the caller, whose handlers can get a timeout. */
-  private readonly callers: Site;
+  readonly callers: Site;
   private readonly startNanos: Nanos;
   /** The jobs whose outcomes the caller has not sent. */
   private jobs: Job[] = [];
@@ -264,8 +269,9 @@ export class Operation implements Passer {
           if (isAborted) this.abort(outcome);
         },
       );
-    // An SDK that stops reading a response does not wait for the cancellation, and the user cannot add that `await`.
-    const isOptional = name.endsWith(".cancel") && tagOf(callee.owner()).startsWith("ReadableStream");
+    // An SDK that stops reading a response waits for neither the cancellation nor a pipe's next read, and the user cannot add that `await`.
+    const isOptional =
+      isBodyRead(callee) || (name.endsWith(".cancel") && tagOf(callee.owner()).startsWith("ReadableStream"));
     return activation.scope.promise(name, this.site, drive, isOptional);
   }
 
@@ -273,7 +279,8 @@ export class Operation implements Passer {
     const { scope } = this.activation;
     this.close();
     this.isAborted = true;
-    if (this.traced !== undefined) this.traceReply(this.traced, outcome);
+    // A later call can abort a crashed call's request through a client that both share.
+    if (this.traced !== undefined && this.caller.status !== "died") this.traceReply(this.traced, outcome);
     // The body or another call may have aborted the signal while the function was asleep.
     if (runningScope() !== scope) this.services.wakeUps.after(0, scope);
   }
@@ -292,8 +299,8 @@ export class Operation implements Passer {
     }
     expectedErrors.hasConverted = true;
     const outcome = yield* awaiting(() => outcomeOf(() => onTimeout(error)));
-    // An iterator has no way to return an error, and a loop would take the value for an element.
-    if ("value" in outcome && name.endsWith(".next")) throw error;
+    // An iterator or a stream has no way to return an error, and a loop would take the value for an element.
+    if ("value" in outcome && (name.endsWith(".next") || isBodyRead(this.callee))) throw error;
     if (this.traced !== undefined) this.traceReply(this.traced, outcome);
     if ("value" in outcome) {
       if (outcome.value === undefined || isError(outcome.value))
@@ -421,6 +428,7 @@ export class Operation implements Passer {
     if (traced !== undefined) {
       caller.attribute(request, traced);
       traced.data = { given: shown.map(showData).join(", ") };
+      traced.otherSites = [this.callers, callee.opener?.site ?? {}];
       traced.label = target.name.replace(callee.name, () => callee.origin?.label ?? labelOf(callee));
     }
     const error = (yield* askTest(request)).failed && new OperationError(`${target.name} failed: timeout`);

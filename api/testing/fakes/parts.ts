@@ -40,9 +40,11 @@ export interface Part
     | "connection"
     | "origin"
     | "label"
+    | "opener"
   > {
   /** See `ExternalOptions`. */
   readonly addsRemoteMethods: boolean | undefined;
+  readonly streamsBodies: boolean | undefined;
   current(): unknown;
   /** Returns the whole fake. */
   readonly fake: () => unknown;

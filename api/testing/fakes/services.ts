@@ -42,8 +42,9 @@ import { LostData } from "./mocks/lost-data.ts";
 import { LostSetups } from "./mocks/lost-setups.ts";
 import type { CallWithCallback } from "./node-callbacks.ts";
 import type { PredictedCall } from "./overloads.ts";
-import { isConsumed, isUntouched, type Method, partsIn } from "./shapes.ts";
+import { type Method, partsIn } from "./shapes.ts";
 import { StrayCalls } from "./stray-calls.ts";
+import { DirectStreams } from "./streams/direct-streams.ts";
 import { ExpectedErrors } from "./timeouts/expected-errors.ts";
 import { InheritedTimers } from "./timers/inherited-timers.ts";
 import { TimerHints } from "./timers/timer-hints.ts";
@@ -145,6 +146,7 @@ export class Services {
     return this.escapes?.stored(listener, to) ?? listener;
   });
   readonly timerHints: TimerHints = new TimerHints();
+  readonly streams: DirectStreams = new DirectStreams();
   readonly members: Members = new Members();
   readonly strays: StrayCalls;
   readonly borrowed: BorrowedMethods;
@@ -197,8 +199,6 @@ export class Services {
   private readonly turnTimes = new Set<Nanos>();
   private requestsInFlight = 0;
   private readonly rejections: ((error: Error) => void)[] = [];
-  /** The streams that functions have got without a stand-in, each with its name. */
-  private readonly streams = new Map<object, string>();
   private hasGivenOriginal = false;
   isOver = false;
   isInLongFault: () => boolean = () => false;
@@ -241,7 +241,7 @@ export class Services {
     this.isBeforeV3 = isBeforeV3;
     this.isBeforeV4 = isBeforeV4;
     this.failsLikeFetch = failsLikeFetch;
-    this.expectedErrors = new ExpectedErrors(faults.some(({ kind }) => kind === "timeout"));
+    this.expectedErrors = new ExpectedErrors(faults.length > 0);
     this.simulation = simulation;
     this.scope = new Scope("an external service", () => streamFor(simulation.seed, "external services"));
     this.inherited = new InheritedTimers(this.scope, simulation, this);
@@ -327,11 +327,6 @@ export class Services {
     return this.callbacks.has(value) || this.returned.isGiven(value);
   }
 
-  /** Warns at the end of the run if code may have used the stream. An HTTP response has streams that most callers ignore. */
-  noteStream(name: string, stream: object): void {
-    if (!isConsumed(stream)) this.streams.set(stream, name);
-  }
-
   /**
    * Ends the run if the error of a fake's method shows a bug. A function may catch a `TypeError` that is thrown on purpose. A request
    * is late if it has arrived after its caller had stopped waiting. `scope` is the event loop on which the error was thrown.
@@ -365,8 +360,7 @@ export class Services {
   /** Fails the open callbacks, because a database that all runs share would keep their transactions open forever. */
   end(): void {
     this.isOver = true;
-    for (const [stream, name] of this.streams)
-      if (!isUntouched(stream)) this.warn(`Reading ${name}`, "it is a stream");
+    this.streams.warn(this);
     if (this.rejections.length > 0) this.scope.unwind(this.rejections);
     this.watcher.replacements.restore();
     this.escapes?.objects.end();

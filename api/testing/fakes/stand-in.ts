@@ -80,6 +80,7 @@ import {
 } from "./shapes.ts";
 import { signalsAmong } from "./signals.ts";
 import { asStored, storeMember } from "./stored-values.ts";
+import { READ, unreadBodyOf, withRemoteBody } from "./streams/remote-bodies.ts";
 import { beforeListing, beforeReading, beforeWriting, callingSynchronously } from "./synchronous-uses.ts";
 import { clientKindOf } from "./timeouts/client-kinds.ts";
 import { viewOf } from "./views.ts";
@@ -282,7 +283,7 @@ function exposed(part: Part, isElement = false): unknown {
     return standIn(connection === part.connection ? part : { ...part, connection });
   }
   if (services === undefined && part.hasRun()) return watchedForBody(part, value);
-  if (services !== undefined && isStream(value)) services.noteStream(part.name, value);
+  if (services !== undefined && isStream(value)) services.streams.noteMember(part, value);
   const handles = partsIn(value).filter(
     (each) => services === undefined || isFunction(each) || isHandle(part, each, services),
   );
@@ -309,6 +310,17 @@ function viewFor(part: Part, value: Collection, services?: Services): object {
   return services?.callbacks.viewOf(value, elementOf) ?? viewOf(value, elementOf);
 }
 
+/** Calls a function that is no member of a stand-in, as if it were a method of the fake. */
+const callAsMethod = (
+  part: Part,
+  member: Pick<Part, "name" | "current" | "owner">,
+  given: unknown[],
+): unknown =>
+  callMethod(
+    { ...part, ...member, isIndirect: true, holders: [], flush: undefined, origin: undefined },
+    given,
+  );
+
 /** Copies what an operation gives to its caller, except for the handles in it. */
 function received(part: Part, value: unknown, services: Services): unknown {
   const partFor = (each: unknown, isIndirect: boolean): Part => ({
@@ -326,8 +338,16 @@ function received(part: Part, value: unknown, services: Services): unknown {
   const standalone = new Set([value]);
   const emitters: object[] = [];
   function replace(each: object): unknown {
+    const body = part.streamsBodies ? unreadBodyOf(each) : undefined;
+    if (body !== undefined) {
+      const member = { name: `${part.name}${READ}`, owner: () => body };
+      const signals = part.opener?.signals ?? [];
+      const request = (read: Method): unknown =>
+        callAsMethod({ ...part, signals }, { ...member, current: () => read }, []);
+      return withRemoteBody(each, body, { request, signals });
+    }
     if (!parts.has(each) && isAwaitedStream(each, services)) return standIn(partFor(each, true));
-    if (isStream(each)) services.noteStream(part.name, each);
+    services.streams.noteResult(part, each);
     if (isStream(each) || parts.has(each)) return each;
     if (hasPendingPromise(each, services) || needsRelays(part, each, services))
       return standIn(partFor(each, true));
@@ -369,10 +389,8 @@ function noteShown(part: Part, value: unknown, { escapes, addedMethods }: Servic
   if (!part.addsRemoteMethods) return;
   addedMethods.noteShown(value, {
     name: part.name,
-    call(name, method, self, given) {
-      const member = { name, current: () => method, owner: () => self, isIndirect: true };
-      return callMethod({ ...part, ...member, holders: [], flush: undefined, origin: undefined }, given);
-    },
+    call: (name, method, self, given) =>
+      callAsMethod(part, { name, current: () => method, owner: () => self }, given),
   });
 }
 
@@ -508,7 +526,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     const transaction = part.connection ?? (beginsTransaction(name.slice(service.length)) ? {} : undefined);
     // A getter of the fake may throw once the method has ended, so the client is read now.
     const client = [owner(), current()];
-    const operation = new Operation(services, activation, {
+    const operation: Operation = new Operation(services, activation, {
       ...part,
       transaction,
       style,
@@ -517,7 +535,9 @@ function callMethod(part: Part, passed: unknown[]): unknown {
         if (isArgument) return received({ ...argumentOf(part), connection: transaction }, value, services);
         if (part.onTimeout === undefined)
           services.expectedErrors.noteKind(name, clientKindOf(name, client, value));
-        return received(resultOf(part), value, services);
+        if (!part.streamsBodies) return received(resultOf(part), value, services);
+        const signals = part.obeysSignals ? signalsAmong(passed, true) : [];
+        return received({ ...resultOf(part), opener: { site: operation.callers, signals } }, value, services);
       },
       originalOf: (value) => originalOf(value, part),
     });

@@ -136,7 +136,7 @@ const shortened = (text: string): string =>
 const callText = ({ name, label = name, given }: TracedOperation): string => `${label}(${shortened(given)})`;
 
 function lineOf(operation: TracedOperation | undefined): string {
-  const line = operation && sourceLineOf(operation.site);
+  const line = operation && [operation.site, ...(operation.otherSites ?? [])].map(sourceLineOf).find(Boolean);
   return line === undefined ? "" : `  (${line})`;
 }
 

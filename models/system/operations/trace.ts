@@ -15,6 +15,8 @@ export interface TracedOperation {
   label?: string;
   readonly given: string;
   readonly site: Site;
+  /** The stack traces that give a source line if `site` has only the frames of a library. */
+  otherSites?: readonly Site[];
   /** Undefined while the operation has no result. */
   outcome: string | undefined;
   /** The same texts without the fields of handles, for the comparison of two runs. */

@@ -71,16 +71,15 @@ export class ExpectedErrors {
   hasConverted = false;
 
   readonly lostCalls: LostCall[] = [];
-  private readonly hasTimeouts: boolean;
+  private readonly hasFaults: boolean;
 
-  /** `hasTimeouts` is whether the run's schedule has a fault of the kind `timeout`. */
-  constructor(hasTimeouts: boolean) {
-    this.hasTimeouts = hasTimeouts;
+  constructor(hasFaults: boolean) {
+    this.hasFaults = hasFaults;
   }
 
-  /** Returns the stack trace of a starting call with all its callers, if a timeout can hit that call. */
+  /** Returns the stack trace of a starting call with all its callers, if a fault can hit that call. */
   captureCallers(): Site | undefined {
-    return this.hasTimeouts ? captureSite(FRAMES_WITH_CALLERS) : undefined;
+    return this.hasFaults ? captureSite(FRAMES_WITH_CALLERS) : undefined;
   }
 
   /** One response makes a method a `fetch`, whatever its other results are. */

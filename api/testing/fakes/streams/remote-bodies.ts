@@ -1,0 +1,67 @@
+/**
+ * The body of a real response arrives after its headers, so a connection can fail while code reads it. With the option `streamsBodies`,
+ * a function gets its own stream, each of whose reads is an operation. It is a real stream and not a stand-in, because SDKs pipe and tee it.
+ */
+
+import { type Duplex, Readable } from "node:stream";
+import { isProxy } from "../../../../sim/structures/plain-data.ts";
+import { isUntouched, tagOf } from "../shapes.ts";
+
+/** The end of the name of a read's operation. */
+export const READ = ".body.read";
+
+type Body = ReadableStream | Readable;
+
+interface Connection {
+  /** Runs a read of the fake's stream as an operation. */
+  request(read: () => Promise<IteratorResult<unknown>>): unknown;
+  /** The signals whose abort ends the stream. */
+  readonly signals: readonly AbortSignal[];
+}
+
+/** Returns a readable stream or the body of a `Response`, unless it already has a reader or can also be written. */
+export function unreadBodyOf(value: object): Body | undefined {
+  if (isProxy(value)) return undefined;
+  if (value instanceof Readable) return isUntouched(value as Duplex) ? value : undefined;
+  const response = tagOf(value) === "Response" ? (value as Response) : undefined;
+  const body: unknown = response === undefined ? value : response.body;
+  return body instanceof ReadableStream && !body.locked && !response?.bodyUsed ? body : undefined;
+}
+
+function remoteStream(body: Body, { request, signals }: Connection): ReadableStream {
+  const chunks = body[Symbol.asyncIterator]();
+  const read = async (): Promise<IteratorResult<unknown>> => chunks.next();
+  let isCancelled = false;
+  return new ReadableStream(
+    {
+      async pull(controller) {
+        for (const signal of signals) signal.throwIfAborted();
+        const { done, value } = (await request(read)) as IteratorResult<unknown>;
+        if (isCancelled) return;
+        if (done) controller.close();
+        else controller.enqueue(value);
+      },
+      // The fake is not told, because its code would then run in the function's process.
+      cancel: () => void (isCancelled = true),
+    },
+    // Otherwise the stream would read its first chunk at once, even if the function ignores the body.
+    { highWaterMark: 0 },
+  );
+}
+
+function withOwnFields(copy: object, original: object): object {
+  // A fake adds a response's `url` or a stream's `headers` in this way. Node's own fields of a stream start with `_`.
+  for (const [key, member] of Object.entries(Object.getOwnPropertyDescriptors(original)))
+    if (!key.startsWith("_")) Object.defineProperty(copy, key, member);
+  return copy;
+}
+
+/** Returns the function's version of a value for which `unreadBodyOf` has returned `body`. */
+export function withRemoteBody(value: object, body: Body, connection: Connection): object {
+  const stream = remoteStream(body, connection);
+  if (value instanceof Readable)
+    return withOwnFields(Readable.fromWeb(stream as never, { objectMode: value.readableObjectMode }), value);
+  if (value === body) return withOwnFields(stream, value);
+  const { status, statusText, headers } = value as Response;
+  return withOwnFields(new Response(stream, { status, statusText, headers }), value);
+}
