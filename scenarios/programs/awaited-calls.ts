@@ -44,10 +44,18 @@ function callAt(syntax: Syntax | undefined): Syntax | undefined {
 const isCombinator = (node: Node): boolean =>
   isCall(node) && isMember(node.callee) && nameOf(node.callee.object) === "Promise";
 
-/** Returns the variable that gets a value through a declaration, an assignment or `push`. */
+/** Returns the variable that gets a value through a declaration, an assignment, `push` or a loop over a list. */
 function variableFor({ node, parent }: Syntax, isList: boolean): Flow | undefined {
   const outer = parent!.node;
-  const isPushed = isCall(outer) && isMember(outer.callee) && nameOf(outer.callee) === "push" && !isList;
+  if (outer.type === "ForOfStatement" && isList && outer.left.type === "VariableDeclaration") {
+    const declarator = childOf(childOf(parent!, outer.left), outer.left.declarations[0]!);
+    const { id } = declarator.node;
+    return id.type === "Identifier" ? { value: childOf(declarator, id), isList: false } : undefined;
+  }
+  // Code that adds either a cached value or a promise to a list knows that the value is not a promise.
+  const branch = closest(parent!, (each) => isFunction(each) || each.type === "IfStatement")?.node;
+  const isAlternative = branch?.type === "IfStatement" && Boolean(branch.alternate);
+  const isPushed = isCall(outer) && nameOf(outer.callee) === "push" && !isList && !isAlternative;
   const target =
     (outer.type === "VariableDeclarator" && outer.id) ||
     (outer.type === "AssignmentExpression" && outer.right === node && outer.left) ||

@@ -4,13 +4,15 @@
  */
 
 import { showArgument } from "../../../models/system/operations/show-value.ts";
+import type { ShownCall } from "../../../models/system/operations/trace.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { isObject, isOptions, memberOf } from "./shapes.ts";
 
 /** The text that replaces the start of a part's name. */
 export interface ChainLabel {
   readonly replaces: string;
-  readonly text: string;
+  /** All stand-ins of a query builder that changes itself share this object, because code may drop the result of a call such as `where`. */
+  readonly chain: { text: string };
 }
 
 interface Named {
@@ -41,15 +43,31 @@ function shownArgument(value: unknown): string {
 
 export const labelOf = ({ name, label }: Named): string =>
   label !== undefined && name.startsWith(label.replaces)
-    ? label.text + name.slice(label.replaces.length)
+    ? label.chain.text + name.slice(label.replaces.length)
     : name;
 
-/** Returns the label for the result of a synchronous call. */
+/** Returns the label for the result of a synchronous call. `extendsQuery` is true if a query builder has returned itself. */
 export function labelAfter(
   method: Named,
   given: readonly unknown[],
   resultName: string,
-): ChainLabel | undefined {
-  const text = `${labelOf(method)}(${given.map(shownArgument).join(", ")})`;
-  return text.length > LENGTH_MAX ? undefined : { replaces: resultName, text };
+  extendsQuery: boolean,
+): ChainLabel {
+  const whole = `${labelOf(method)}(${given.map(shownArgument).join(", ")})`;
+  const text = whole.length > LENGTH_MAX ? `...${whole.slice(-LENGTH_MAX)}` : whole;
+  const shared = extendsQuery ? method.label?.chain : undefined;
+  return { replaces: resultName, chain: Object.assign(shared ?? {}, { text }) };
+}
+
+/** The call that has returned a query builder, and the text of its whole chain at that time. */
+export interface QueryLabel {
+  readonly method: string;
+  readonly text: string | undefined;
+}
+
+/** Returns how a trace shows an operation. `query` is set if the operation is the `await` of a query builder. */
+export function shownCall(callee: Named, query: QueryLabel | undefined): ShownCall {
+  if (query === undefined) return { name: labelOf(callee) };
+  const text = callee.label?.chain.text;
+  return text === query.text ? { name: query.method } : { name: text!, hasArguments: true };
 }

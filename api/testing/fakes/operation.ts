@@ -27,7 +27,7 @@ import { type InContext, withEntered, withUserContext } from "../../../scenarios
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { PendingOperation } from "./call-order.ts";
-import { type ChainLabel, labelOf } from "./chain-labels.ts";
+import { type ChainLabel, type QueryLabel, shownCall } from "./chain-labels.ts";
 import { isDeclared } from "./connections.ts";
 import { clientCopy } from "./copies/client-copy.ts";
 import { FilledArguments, type Sent } from "./copies/filled-arguments.ts";
@@ -58,7 +58,9 @@ const EARLY_COMMIT = /^(TransactionInactive|PrematureCommit)Error$/;
 
 export interface Callee extends ExternalTarget {
   /** The call that a trace shows for a query builder, whose `await` has neither arguments nor a source line. */
-  readonly origin?: { readonly label: string; readonly given: unknown[]; readonly site: Site } | undefined;
+  readonly origin?:
+    | { readonly label: QueryLabel; readonly given: unknown[]; readonly site: Site }
+    | undefined;
   readonly label?: ChainLabel | undefined;
   /** With `streamsBodies`, the call that has returned a stream. The stack trace of a read often lacks the user's code. */
   readonly opener?: { readonly site: Site; readonly signals: readonly AbortSignal[] } | undefined;
@@ -429,7 +431,7 @@ export class Operation implements Passer {
       caller.attribute(request, traced);
       traced.data = { given: shown.map(showData).join(", ") };
       traced.otherSites = [this.callers, callee.opener?.site ?? {}];
-      traced.label = target.name.replace(callee.name, () => callee.origin?.label ?? labelOf(callee));
+      if (target.name === callee.name) traced.shown = shownCall(callee, callee.origin?.label);
     }
     const error = (yield* askTest(request)).failed && new OperationError(`${target.name} failed: timeout`);
     if (traced !== undefined && !this.isAborted) this.traceReply(traced, error ? { error } : this.outcome);

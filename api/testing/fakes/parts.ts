@@ -15,6 +15,7 @@ import {
   isRemote,
   isStream,
   isStreamReader,
+  isThenable,
   type Method,
   methodsOf,
   offers,
@@ -100,7 +101,9 @@ export function resultOf(part: Part): Part {
 /** Like `resultOf`, for a synchronous call, whose arguments a trace shows only as a part of a later operation. */
 export function handleFrom(part: Part, given: readonly unknown[], result: unknown): Part {
   const handle = resultOf(part);
-  return isObject(result) ? { ...handle, label: labelAfter(part, given, handle.name) } : handle;
+  if (!isObject(result)) return handle;
+  const extendsQuery = part.name.includes("()") && isThenable(result) && result === part.owner();
+  return { ...handle, label: labelAfter(part, given, handle.name, extendsQuery) };
 }
 
 /** Returns the function to show in place of a value in the body or after a run, if the test may compare it. */

@@ -21,7 +21,7 @@ import { CONSTRUCTORS } from "./events/remedies.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
 import { noticeMisreads } from "./misreads.ts";
 import { watchingGlobalFetch } from "./mocks/installed-mocks.ts";
-import { noteEarlyHandle, noteEarlyUse } from "./mocks/lost-data.ts";
+import { forgetEarlyCall, noteEarlyCall, noteEarlyRead } from "./mocks/lost-data.ts";
 import { forgetEarlySetup, isConfiguring, noteEarlySetup } from "./mocks/lost-setups.ts";
 import { CallbackStyle, callsBackEntry, noteCall, noticingHandler } from "./node-callbacks.ts";
 import { FRAMES, Operation } from "./operation.ts";
@@ -80,7 +80,7 @@ import {
 } from "./shapes.ts";
 import { signalsAmong } from "./signals.ts";
 import { asStored, storeMember } from "./stored-values.ts";
-import { READ, unreadBodyOf, withRemoteBody } from "./streams/remote-bodies.ts";
+import { hasAddedMethods, READ, unreadBodyOf, withRemoteBody } from "./streams/remote-bodies.ts";
 import { beforeListing, beforeReading, beforeWriting, callingSynchronously } from "./synchronous-uses.ts";
 import { clientKindOf } from "./timeouts/client-kinds.ts";
 import { viewOf } from "./views.ts";
@@ -124,7 +124,7 @@ export function standIn(
         if (CLASS_KEYS.includes(key) || (!isFunction(member) && runningActivation() !== undefined))
           noteBorrowing(part, trap, key);
         if (typeof member === "object" && member !== null && !parts.has(member))
-          noteUseByTest({ ...part, name: `${part.name}.${String(key)}` });
+          noteDataRead({ ...part, name: `${part.name}.${String(key)}` }, member);
         return member;
       },
       set(_, key, value) {
@@ -191,9 +191,9 @@ function noteSetup(part: Part, member: unknown): void {
   else services.lostSetups.noteSetup(part);
 }
 
-function noteUseByTest(part: Part): void {
+function noteDataRead(part: Part, data: object): void {
   const services = currentServices();
-  if (services === undefined) noteEarlyUse(part);
+  if (services === undefined) noteEarlyRead(part, data);
   else if (runningActivation() === undefined) services.lostData.noteUseByBody(part);
 }
 
@@ -339,7 +339,7 @@ function received(part: Part, value: unknown, services: Services): unknown {
   const emitters: object[] = [];
   function replace(each: object): unknown {
     const body = part.streamsBodies ? unreadBodyOf(each) : undefined;
-    if (body !== undefined) {
+    if (body !== undefined && !hasAddedMethods(each)) {
       const member = { name: `${part.name}${READ}`, owner: () => body };
       const signals = part.opener?.signals ?? [];
       const request = (read: Method): unknown =>
@@ -481,12 +481,13 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     const wrapped = given.find((each) => isFunction(each) && services?.callbacks.isWrapped(each));
     const captured = services?.stored.locator.hasCaptured(current()) ? "wrapper" : undefined;
     const passes = wrapped === undefined ? captured : known(wrapped) === wrapped ? "original" : "wrapper";
-    noteUseByTest(part);
+    services?.lostData.noteUseByBody(part);
     if (services === undefined) {
       forgetEarlySetup(part);
+      noteEarlyCall(part, given);
       const result = callOutsideFunctions(part, given, direct);
       const handle = parts.get(result as object);
-      if (handle !== undefined && handle.current() !== owner()) noteEarlyHandle(part);
+      if (handle !== undefined && handle.current() !== owner()) forgetEarlyCall(part);
       return result;
     }
     return callOutsideFunctions(part, given, () =>
@@ -593,10 +594,11 @@ function callMethod(part: Part, passed: unknown[]): unknown {
   }
   if (!startsWork && !isNodeStyle) services.synchronousCalls.note(part, { method, given, result });
   const signals = [...(part.signals ?? []), ...signalsAmong(passed, part.obeysSignals)];
+  const called = labelOf(part);
   const handle = { ...handleFrom(part, passed, result), signals, current: oncePerRun(direct, result) };
-  return isThenable(result)
-    ? standIn({ ...handle, origin: { label: labelOf(part), given, site: captureSite(FRAMES) } })
-    : exposed(handle);
+  if (!isThenable(result)) return exposed(handle);
+  const label = { method: called, text: handle.label?.chain.text };
+  return standIn({ ...handle, origin: { label, given, site: captureSite(FRAMES) } });
 }
 
 /** Whether a fake's own operation is using a handle that a function has given to it, or that it may have found in an async context. */

@@ -133,7 +133,8 @@ export function textOf(event: TraceEvent): string {
 const shortened = (text: string): string =>
   text.length > VALUE_LENGTH_MAX ? `${text.slice(0, VALUE_LENGTH_MAX - 3)}...` : text;
 
-const callText = ({ name, label = name, given }: TracedOperation): string => `${label}(${shortened(given)})`;
+const callText = ({ name, shown = { name }, given }: TracedOperation): string =>
+  shown.hasArguments ? shown.name : `${shown.name}(${shortened(given)})`;
 
 function lineOf(operation: TracedOperation | undefined): string {
   const line = operation && [operation.site, ...(operation.otherSites ?? [])].map(sourceLineOf).find(Boolean);

@@ -8,11 +8,17 @@ import { showArgument, showValue } from "./show-value.ts";
 export type Outcome = { readonly value: unknown } | { readonly error: unknown };
 
 /** Values are stored as text, because the program may change them later. */
+/** An operation's name with the arguments of the calls in it, as in `db.table("users").get`. */
+export interface ShownCall {
+  readonly name: string;
+  /** Whether the name also ends with the arguments of the last call. */
+  readonly hasArguments?: true;
+}
+
 export interface TracedOperation {
   readonly kind: "operation";
   readonly name: string;
-  /** The name with the arguments of the calls in it, as in `db.table("users").get`. */
-  label?: string;
+  shown?: ShownCall;
   readonly given: string;
   readonly site: Site;
   /** The stack traces that give a source line if `site` has only the frames of a library. */

@@ -14,7 +14,7 @@ afterAll(() => rmSync(root, { recursive: true }));
 beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
 afterEach(() => void vi.restoreAllMocks());
 
-const LOST = expect.stringMatching(/^The test changed a fake outside a run/);
+const LOST = expect.stringMatching(/^The test added data through/);
 const call = (cluster) => cluster.call("f");
 
 describe("a generated setup", () => {
@@ -26,6 +26,7 @@ describe("a generated setup", () => {
     [`() => { const rows = []; return { ${methods("rows")} }; }`],
     [`() => new (class { #rows = []; ${methods("this.#rows").replaceAll("},", "}")} })()`],
     [`() => ({ ${methods("outer")} })`],
+    [`() => ({ calls: [], ${methods("outer").replace("{ outer", "{ this.calls.push(row); outer")} })`],
     [`() => (outer.fake ??= { rows: [], ${methods("this.rows")} })`],
     [`() => ({ orders: { rows: [], ${methods("this.rows")} } })`, "db.orders"],
     [
@@ -50,6 +51,7 @@ describe("a generated setup", () => {
   const PLACES = [
     "await beforeEach(async () => { $ }); return start();",
     "await test.beforeAll(async function () { $ }); return start();",
+    "async function prepare() { $ } await beforeEach(prepare); return start();",
     "$; return runOnce({ f }, call);",
   ];
   let files = 0;
@@ -110,7 +112,7 @@ describe("with the hooks of a test runner", () => {
       strict: true,
     });
     expect(console.warn.mock.calls.flat()).toEqual([
-      expect.stringMatching(/through db\.rows in lost-data\.test\.ts:\d+\./),
+      expect.stringMatching(/through db\.rows outside a run in lost-data\.test\.ts:\d+,/),
     ]);
   });
 
@@ -125,6 +127,48 @@ describe("with the hooks of a test runner", () => {
     expect(await runOnce({ f }, (cluster) => db.rows.set("tea", 1) && call(cluster))).toBe(1);
     expect(console.warn).not.toHaveBeenCalled();
   });
+});
+
+describe("after a hook that only resets, connects, subscribes and reads", () => {
+  const db = external("db", () => ({
+    calls: [],
+    listeners: [],
+    reset() {
+      this.session = crypto.randomUUID();
+    },
+    addListener(topic, listener) {
+      this.listeners.push({ topic, listener });
+    },
+    openTable(name) {
+      this.calls.push(name);
+      return new Store();
+    },
+    get: vi.fn(async () => {}),
+  }));
+  beforeEach(async () => {
+    db.reset();
+    db.addListener("audit", () => {});
+    db.openTable("users");
+    expect(db.calls).toContain("users");
+    await db.get("tea");
+  });
+
+  test("a run gets no warning", async () => {
+    await runOnce({ f: async () => db.get("milk") }, call);
+    expect(console.warn).not.toHaveBeenCalled();
+  });
+});
+
+test("a method that brings its own data causes the warning", async () => {
+  const db = external("db", () => ({
+    seed() {
+      this.stock = { tea: 0 };
+    },
+    async get() {},
+  }));
+  db.seed();
+  await runOnce({ f: async () => db.get() }, call);
+  expect(console.warn.mock.calls.flat()).toEqual([LOST]);
 });
 
 describe("after a plain unit test", () => {

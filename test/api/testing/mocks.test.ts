@@ -49,6 +49,8 @@ describe("a method that returns no promise", () => {
     "const xs = []; for (const _ of [1, 2]) xs.push($); await Promise.all(xs)",
     "const xs = [$]; await Promise.all([0, ...xs])",
     "const xs = []; xs.push($); await xs",
+    "const xs = [$]; for (const x of xs) await x",
+    "for (const x of [$]) await shop.quote(String(x))",
     "shop.charge(0); await ($)",
   ];
   const RETURNING = [
@@ -146,6 +148,10 @@ describe("a method that returns no promise", () => {
       const orders = await db.table();
       await orders.query(await db.cached("key"));
       await Promise.all([orders.count(), orders.release(), db.disconnect(), report(), skip(true)]);
+      const parts = [];
+      if (orders.count() === 0) parts.push(db.format());
+      else parts.push(orders.query());
+      await Promise.all(parts);
       return db.format();
     }
     expect(await warningsOf(f)).toEqual([]);

@@ -41,7 +41,7 @@ export interface View {
   /** Returns the value that a closure will find in a variable which has `value` now. */
   variable(closure: Method, name: string, value: unknown): unknown;
   readonly promises: PromiseResults;
-  /** Called for each reference to a primitive value. */
+  /** Called for each primitive value that the scan meets, and for the key of each field. */
   notePrimitive?(value: unknown): void;
 }
 
@@ -208,6 +208,7 @@ export function reachOf(
     const isModule = types.isModuleNamespaceObject(value);
     for (const key of Reflect.ownKeys(value)) {
       const member = memberOf(value, key) ?? {};
+      if (notePrimitive !== undefined && !Array.isArray(value)) notePrimitive(key);
       meet(member.value, member.writable && !isModule ? value : undefined);
       for (const code of [member.value, member.get, member.set]) {
         if (!isFunction(code) || key === "constructor") continue;

@@ -1,8 +1,7 @@
 /** Warns about the streams that a function reads directly from a fake, because those reads get no faults. */
 
-import { inspect } from "node:util";
 import { isConsumed, isStream, isUntouched, tagOf } from "../shapes.ts";
-import { unreadBodyOf } from "./remote-bodies.ts";
+import { hasAddedMethods, isByteStream, unreadBodyOf } from "./remote-bodies.ts";
 
 interface Source {
   readonly name: string;
@@ -11,50 +10,46 @@ interface Source {
   readonly streamsBodies: boolean | undefined;
 }
 
+type Reading = readonly [subject: string, reason: string];
+
 interface Reporter {
   warn(subject: string, reason: string): unknown;
   caution(subject: string, reason: string): void;
 }
 
-/**
- * Whether the real server probably sends a response in parts. Node.js gives a response a stream of bytes if the fake has created it from a
- * whole string or buffer. Only inspecting that stream shows its kind without locking it.
- */
+/** Whether the real server probably sends a response in parts. A truncated JSON document cannot be mistaken for a whole one. */
 function isStreamedResponse(value: object): value is Response {
   const body = tagOf(value) === "Response" ? unreadBodyOf(value) : undefined;
   if (body === undefined) return false;
   const type = (value as Response).headers.get("content-type") ?? "";
-  return (
-    /event-stream|ndjson|jsonl/.test(type) || /supportsBYOB: false/.test(inspect(body, { colors: false }))
-  );
+  return /event-stream|ndjson|jsonl/.test(type) || (!/\bjson\b/.test(type) && !isByteStream(body));
 }
 
-const reasonWithRemedy = (service: string): string =>
-  `it is a stream. To check a connection that fails between two chunks, give external("${service}", ...) the option { streamsBodies: true }. Otherwise set that option to false`;
+function reasonFor(value: object, { service }: Source): string {
+  if (unreadBodyOf(value) === undefined || hasAddedMethods(value)) return "it is a stream";
+  return `it is a stream. To check a connection that fails between two chunks, give external("${service}", ...) the option { streamsBodies: true }. Otherwise set that option to false`;
+}
 
 export class DirectStreams {
-  private readonly streams = new Map<object, readonly [subject: string, reason: string]>();
-  private readonly responses = new Map<Response, Source>();
+  private readonly streams = new Map<object, Reading>();
+  private readonly responses = new Map<Response, Reading>();
 
   /** Takes a stream in a property or in the result of a synchronous call. */
   noteMember({ name }: Source, stream: object, reason = "it is a stream"): void {
     if (!isConsumed(stream)) this.streams.set(stream, [`Reading ${name}`, reason]);
   }
 
-  /** Takes each object in the result of an operation. */
+  /** Takes each object in the result of an operation, unless the function gets a stream of its own in its place. */
   noteResult(source: Source, value: object): void {
-    if (!isStream(value)) {
-      if (source.streamsBodies === undefined && isStreamedResponse(value)) this.responses.set(value, source);
-    } else if (unreadBodyOf(value) === undefined) this.noteMember(source, value);
-    else if (source.streamsBodies === undefined)
-      this.noteMember(source, value, reasonWithRemedy(source.service));
+    if (source.streamsBodies === false) return;
+    if (isStream(value)) this.noteMember(source, value, reasonFor(value, source));
+    else if (isStreamedResponse(value))
+      this.responses.set(value, [`Reading the body of ${source.name}`, reasonFor(value, source)]);
   }
 
   /** Call it at the end of the run. An HTTP response has streams that most callers ignore, so only those count that code may have used. */
   warn(reporter: Reporter): void {
-    for (const [stream, [subject, reason]] of this.streams)
-      if (!isUntouched(stream)) reporter.warn(subject, reason);
-    for (const [{ bodyUsed }, { name, service }] of this.responses)
-      if (bodyUsed) reporter.caution(`Reading the body of ${name}`, reasonWithRemedy(service));
+    for (const [stream, reading] of this.streams) if (!isUntouched(stream)) reporter.warn(...reading);
+    for (const [{ bodyUsed }, reading] of this.responses) if (bodyUsed) reporter.caution(...reading);
   }
 }

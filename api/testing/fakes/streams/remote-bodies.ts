@@ -4,8 +4,9 @@
  */
 
 import { type Duplex, Readable } from "node:stream";
+import { inspect } from "node:util";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
-import { isUntouched, tagOf } from "../shapes.ts";
+import { isFunction, isUntouched, tagOf } from "../shapes.ts";
 
 /** The end of the name of a read's operation. */
 export const READ = ".body.read";
@@ -28,18 +29,36 @@ export function unreadBodyOf(value: object): Body | undefined {
   return body instanceof ReadableStream && !body.locked && !response?.bodyUsed ? body : undefined;
 }
 
+/** Whether the fake has added methods to a stream or a response. They would read the fake's own stream, so a function must keep that one. */
+export function hasAddedMethods(value: object): boolean {
+  const platform: unknown[] = [Readable.prototype, ReadableStream.prototype, Response.prototype, null];
+  for (let holder = value; !platform.includes(holder); holder = Object.getPrototypeOf(holder))
+    for (const [key, member] of Object.entries(Object.getOwnPropertyDescriptors(holder)))
+      if (key !== "constructor" && !key.startsWith("_") && isFunction(member.value ?? member.get))
+        return true;
+  return false;
+}
+
+/** Node.js gives a response such a stream if the fake has created it from a whole string or buffer. Only inspecting shows this without a lock. */
+export const isByteStream = (body: Body): boolean =>
+  body instanceof ReadableStream && inspect(body, { colors: false }).includes("supportsBYOB: true");
+
 function remoteStream(body: Body, { request, signals }: Connection): ReadableStream {
+  const hasBytes = isByteStream(body);
   const chunks = body[Symbol.asyncIterator]();
   const read = async (): Promise<IteratorResult<unknown>> => chunks.next();
   let isCancelled = false;
   return new ReadableStream(
     {
+      ...(hasBytes && { type: "bytes" as never }),
       async pull(controller) {
         for (const signal of signals) signal.throwIfAborted();
         const { done, value } = (await request(read)) as IteratorResult<unknown>;
         if (isCancelled) return;
-        if (done) controller.close();
-        else controller.enqueue(value);
+        // A stream of bytes detaches the memory of each chunk, which other buffers may share.
+        if (!done) return controller.enqueue(hasBytes ? new Uint8Array(value as Uint8Array) : value);
+        controller.close();
+        (controller as Partial<ReadableByteStreamController>).byobRequest?.respond(0);
       },
       // The fake is not told, because its code would then run in the function's process.
       cancel: () => void (isCancelled = true),

@@ -146,6 +146,33 @@ test("a response and a stream keep the fields that the fake has added", async ()
   expect(await runOnce({ f }, call)).toEqual(["/a", 200, [{ row: 1 }]]);
 });
 
+test("a whole body can be read into the function's buffer", async () => {
+  const get = external("get", () => async () => new Response("abc"), { streamsBodies: true });
+  async function f() {
+    const [reader, parts] = [(await get()).body.getReader({ mode: "byob" }), []];
+    const read = () => reader.read(new Uint8Array(2));
+    for (let step = await read(); !step.done; step = await read())
+      parts.push(String(Buffer.from(step.value)));
+    return parts;
+  }
+  expect(await runOnce({ f }, call)).toEqual(["ab", "c"]);
+});
+
+test("a response with further methods keeps them, and causes a warning", async () => {
+  class Reply extends Response {
+    async words() {
+      return (await this.text()).split(" ");
+    }
+  }
+  const get = external("get", () => async () => new Reply(ReadableStream.from([Buffer.from("a b")])), {
+    streamsBodies: true,
+    addsRemoteMethods: false,
+  });
+  const f = async () => expect(await (await get()).words()).toEqual(["a", "b"]);
+  await checkEveryFault({ f: async () => void (await f()) }, tolerant, { faults: ["timeout"] });
+  expect(warnings()).toEqual(["Reading the body of get() gets no faults, because it is a stream."]);
+});
+
 const streamed = () => new Response(ReadableStream.from([Buffer.from("a")]));
 const events = () => new Response("data: a\n\n", { headers: { "content-type": "text/event-stream" } });
 const plain = () => ({ body: Readable.from(["a"]) });
@@ -155,6 +182,12 @@ test.each([
   ["server-sent events", 1, events, "loop"],
   ["a stream of Node.js", 1, plain, "loop"],
   ["a response that is not read", 0, streamed, "ignore"],
+  [
+    "streamed JSON",
+    0,
+    () => new Response(streamed().body, { headers: { "content-type": "application/json" } }),
+    "whole",
+  ],
   ["a whole response", 0, () => Response.json({}), "loop"],
   ["a streamed response with the option false", 0, streamed, "whole", false],
   ["a stream of Node.js with the option false", 0, plain, "loop", false],
