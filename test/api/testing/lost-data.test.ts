@@ -26,6 +26,7 @@ describe("a generated setup", () => {
     [`() => { const rows = []; return { ${methods("rows")} }; }`],
     [`() => new (class { #rows = []; ${methods("this.#rows").replaceAll("},", "}")} })()`],
     [`() => ({ ${methods("outer")} })`],
+    [`() => { const hidden = new Proxy(outer, {}); return { ${methods("hidden")} }; }`],
     [`() => ({ calls: [], ${methods("outer").replace("{ outer", "{ this.calls.push(row); outer")} })`],
     [`() => (outer.fake ??= { rows: [], ${methods("this.rows")} })`],
     [`() => ({ orders: { rows: [], ${methods("this.rows")} } })`, "db.orders"],

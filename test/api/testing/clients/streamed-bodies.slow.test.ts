@@ -130,6 +130,19 @@ test("a read obeys the request's signal, and gets the error of onTimeout", async
   expect(errors).toEqual(new Set(["terminated", "TimeoutError"]));
 });
 
+test("an abort between two reads ends the stream", async () => {
+  const options = { streamsBodies: true, obeysSignals: true };
+  const get = external("get", () => async () => RESULTS.response(chunksOf(["a", "b"])), options);
+  async function f() {
+    const controller = new AbortController();
+    const reader = (await get({ signal: controller.signal })).body.getReader();
+    await reader.read();
+    controller.abort();
+    return reader.read().catch(({ name }) => name);
+  }
+  expect(await runOnce({ f }, call)).toBe("AbortError");
+});
+
 test("a response and a stream keep the fields that the fake has added", async () => {
   const get = external(
     "get",
