@@ -145,10 +145,14 @@ export class Scope {
   hiddenBug: unknown;
   /** The callbacks that run even if the code has ended or failed, at most one for each key. No request of theirs is sent then. */
   readonly finalizers: Map<object, () => void> = new Map();
+  /** Whether such a callback is running after the code's end. It must then have no effect on a test's fakes either. */
+  isFinalizing = false;
   /** Rejects the promise of each open operation. */
   private readonly rejections = new Set<(error: Error) => void>();
   /** Set by `unwind`. */
   private refusalsLeft: number | undefined;
+  /** Whether the code has returned, and has had no reason to leave work behind. */
+  private hasEndedItsWork = false;
   private wasConcurrent = false;
   /** The stack traces of the first calls of `Promise.race` and `Promise.any`. */
   private readonly races: Site[] = [];
@@ -276,7 +280,9 @@ export class Scope {
       this.turn(callback);
     }
     const { failure } = this;
+    this.isFinalizing = true;
     this.finalize();
+    this.isFinalizing = false;
     if (failure !== undefined) throw failure.error;
   }
 
@@ -320,6 +326,7 @@ export class Scope {
       running.misuse(`resumed ${name}(...) of another call. ${NOTHING_SHARED}`, captureSite());
     }
     if (this.afterEnd !== undefined) this.refused ??= name;
+    if (this.isFinalizing && this.hasEndedItsWork) this.toleratedOperation ??= { name, site: captureSite() };
     return running === this && !this.isOver && this.afterEnd === undefined;
   }
 
@@ -370,6 +377,7 @@ export class Scope {
   expectAwaited(kind: "function" | "body"): void {
     const isDeliberate = this.mayAbandon || this.allowsBackgroundWork;
     const mayLeave = isDeliberate || this.races.length > 0;
+    this.hasEndedItsWork = !mayLeave;
     const left = [...this.unfinished].filter(
       (each) => !each.isAwaited || !(each.isSettled || mayLeave || this.referee?.excuses(each)),
     );

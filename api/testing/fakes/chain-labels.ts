@@ -27,7 +27,7 @@ const FIELDS_MAX = 8;
 
 /** An object of a library, such as the schema of a table, would fill the line. Reading it could also run a getter. */
 function isSmallData(value: unknown, depth = 2): boolean {
-  if (!isObject(value)) return true;
+  if (!isObject(value)) return typeof value !== "string" || value.length <= LENGTH_MAX;
   if (depth === 0 || isProxy(value) || !isOptions(value)) return false;
   if (Array.isArray(value) && value.length > FIELDS_MAX) return false;
   const members = Object.keys(value).map((key) => memberOf(value, key));
@@ -36,7 +36,9 @@ function isSmallData(value: unknown, depth = 2): boolean {
   );
 }
 
-function shownArgument(value: unknown): string {
+function shownArgument(given: unknown): string {
+  // Escaping a whole document would take longer than the rest of the run.
+  const value = typeof given === "string" ? given.slice(0, ARGUMENT_LENGTH_MAX) : given;
   const text = isSmallData(value) ? showArgument(value) : "...";
   return text.length > ARGUMENT_LENGTH_MAX ? `${text.slice(0, ARGUMENT_LENGTH_MAX - 3)}...` : text;
 }

@@ -448,6 +448,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
   const { name, service, current, owner } = part;
   const [activation, services] = [runningActivation(), currentServices()];
   if (activation?.scope.afterEnd === "crashed") return NEVER;
+  if (activation?.scope.isFinalizing && !isAsync(current())) return NEVER;
   noteCall(passed);
   const given = passed.map((each) => withListeners(part, each));
   function call(inputs: unknown[]): unknown {

@@ -1,6 +1,13 @@
 /** These SDKs retry a lost request only if their transport throws one of their own errors, so they never retry bokisim's timeout. */
 
-import { outsideFilesOf, packageOf } from "../../../models/system/user-code/source-line.ts";
+import { outsideFilesOf, packageOf, positionsOfUser } from "../../../models/system/user-code/source-line.ts";
+import type { SourceFiles } from "../../../scenarios/programs/error-handlers/source-files.ts";
+import {
+  closest,
+  isFunction,
+  type Syntax,
+  textOf,
+} from "../../../scenarios/programs/error-handlers/syntax.ts";
 import type { LostCall } from "../fakes/timeouts/expected-errors.ts";
 
 interface Sdk {
@@ -34,17 +41,21 @@ const SDKS: readonly Sdk[] = [
   },
 ];
 
-export function sdkRetryWarning({
-  method,
-  service,
-  site,
-}: Pick<LostCall, "method" | "service" | "site">): string | undefined {
+/** Reads only the function around a call, because the same file may configure other clients. */
+function disablesRetries(call: Syntax | undefined): boolean {
+  const around = call && closest(call, isFunction);
+  return around !== undefined && /\b(maxRetries: 0|maxTries: 1)\b/.test(textOf(around));
+}
+
+export function sdkRetryWarning(
+  { method, service, site }: Omit<LostCall, "error">,
+  files: SourceFiles,
+): string | undefined {
   const packages = outsideFilesOf(site).flatMap((file) => packageOf(file) ?? []);
   const sdk = SDKS.find(
     (each) => each.method.test(method) && packages.some((name) => each.packages.test(name)),
   );
-  return (
-    sdk &&
-    `${sdk.name} retries only its own errors, so it never retried a timeout of ${method}(...). To check its retries, give external("${service}", ...) the option onTimeout() { throw ${sdk.error}; }. Otherwise, onTimeout(error) { throw error; } omits this warning.`
-  );
+  if (sdk === undefined) return undefined;
+  if (positionsOfUser(site).some((each) => disablesRetries(files.nodeAt(each)))) return undefined;
+  return `${sdk.name} retries only its own errors, so it never retried a timeout of ${method}(...). If its retries are enabled, give external("${service}", ...) the option onTimeout() { throw ${sdk.error}; }. Otherwise, onTimeout(error) { throw error; } omits this warning.`;
 }

@@ -193,7 +193,7 @@ export class UnreachedHandlers {
       // Another version of the SDK may accept bokisim's error.
       const warning = losses.some(({ isRetried }) => isRetried)
         ? undefined
-        : losses.map(sdkRetryWarning).find(Boolean);
+        : losses.map((each) => sdkRetryWarning(each, files)).find(Boolean);
       if (warning !== undefined) console.warn(warning);
     }
   }

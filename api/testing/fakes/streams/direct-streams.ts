@@ -1,7 +1,8 @@
 /** Warns about the streams that a function reads directly from a fake, because those reads get no faults. */
 
-import { isConsumed, isStream, isUntouched, tagOf } from "../shapes.ts";
+import { isConsumed, isStream, isUntouched } from "../shapes.ts";
 import { hasAddedMethods, isByteStream, unreadBodyOf } from "./remote-bodies.ts";
+import { type RealResponse, realResponseOf } from "./responses.ts";
 
 interface Source {
   readonly name: string;
@@ -18,10 +19,10 @@ interface Reporter {
 }
 
 /** Whether the real server probably sends a response in parts. A truncated JSON document cannot be mistaken for a whole one. */
-function isStreamedResponse(value: object): value is Response {
-  const body = tagOf(value) === "Response" ? unreadBodyOf(value) : undefined;
+function isStreamed(value: object, response: RealResponse): boolean {
+  const body = unreadBodyOf(value);
   if (body === undefined) return false;
-  const type = (value as Response).headers.get("content-type") ?? "";
+  const type = response.get("headers").get("content-type") ?? "";
   return /event-stream|ndjson|jsonl/.test(type) || (!/\bjson\b/.test(type) && !isByteStream(body));
 }
 
@@ -32,7 +33,7 @@ function reasonFor(value: object, { service }: Source): string {
 
 export class DirectStreams {
   private readonly streams = new Map<object, Reading>();
-  private readonly responses = new Map<Response, Reading>();
+  private readonly responses = new Map<RealResponse, Reading>();
 
   /** Takes a stream in a property or in the result of a synchronous call. */
   noteMember({ name }: Source, stream: object, reason = "it is a stream"): void {
@@ -43,13 +44,14 @@ export class DirectStreams {
   noteResult(source: Source, value: object): void {
     if (source.streamsBodies === false) return;
     if (isStream(value)) this.noteMember(source, value, reasonFor(value, source));
-    else if (isStreamedResponse(value))
-      this.responses.set(value, [`Reading the body of ${source.name}`, reasonFor(value, source)]);
+    const response = realResponseOf(value);
+    if (response !== undefined && isStreamed(value, response))
+      this.responses.set(response, [`Reading the body of ${source.name}`, reasonFor(value, source)]);
   }
 
   /** Call it at the end of the run. An HTTP response has streams that most callers ignore, so only those count that code may have used. */
   warn(reporter: Reporter): void {
     for (const [stream, reading] of this.streams) if (!isUntouched(stream)) reporter.warn(...reading);
-    for (const [{ bodyUsed }, reading] of this.responses) if (bodyUsed) reporter.caution(...reading);
+    for (const [{ get }, reading] of this.responses) if (get("bodyUsed")) reporter.caution(...reading);
   }
 }

@@ -6,7 +6,8 @@
 import { type Duplex, Readable } from "node:stream";
 import { inspect } from "node:util";
 import { isProxy } from "../../../../sim/structures/plain-data.ts";
-import { isFunction, isUntouched, tagOf } from "../shapes.ts";
+import { isFunction, isUntouched } from "../shapes.ts";
+import { realResponseOf } from "./responses.ts";
 
 /** The end of the name of a read's operation. */
 export const READ = ".body.read";
@@ -23,15 +24,25 @@ interface Connection {
 /** Returns a readable stream or the body of a `Response`, unless it already has a reader or can also be written. */
 export function unreadBodyOf(value: object): Body | undefined {
   if (isProxy(value)) return undefined;
-  if (value instanceof Readable) return isUntouched(value as Duplex) ? value : undefined;
-  const response = tagOf(value) === "Response" ? (value as Response) : undefined;
-  const body: unknown = response === undefined ? value : response.body;
-  return body instanceof ReadableStream && !body.locked && !response?.bodyUsed ? body : undefined;
+  const response = realResponseOf(value);
+  const body = response === undefined ? value : response.get("body");
+  try {
+    if (body instanceof Readable) return isUntouched(body as Duplex) ? body : undefined;
+    return body instanceof ReadableStream && !body.locked && !response?.get("bodyUsed") ? body : undefined;
+  } catch {
+    // A mock can have the prototype of a stream without its state.
+    return undefined;
+  }
 }
 
 /** Whether the fake has added methods to a stream or a response. They would read the fake's own stream, so a function must keep that one. */
 export function hasAddedMethods(value: object): boolean {
-  const platform: unknown[] = [Readable.prototype, ReadableStream.prototype, Response.prototype, null];
+  const platform: unknown[] = [
+    Readable.prototype,
+    ReadableStream.prototype,
+    realResponseOf(value)?.prototype,
+    null,
+  ];
   for (let holder = value; !platform.includes(holder); holder = Object.getPrototypeOf(holder))
     for (const [key, member] of Object.entries(Object.getOwnPropertyDescriptors(holder)))
       if (key !== "constructor" && !key.startsWith("_") && isFunction(member.value ?? member.get))
@@ -78,9 +89,15 @@ function withOwnFields(copy: object, original: object): object {
 /** Returns the function's version of a value for which `unreadBodyOf` has returned `body`. */
 export function withRemoteBody(value: object, body: Body, connection: Connection): object {
   const stream = remoteStream(body, connection);
-  if (value instanceof Readable)
-    return withOwnFields(Readable.fromWeb(stream as never, { objectMode: value.readableObjectMode }), value);
-  if (value === body) return withOwnFields(stream, value);
-  const { status, statusText, headers } = value as Response;
-  return withOwnFields(new Response(stream, { status, statusText, headers }), value);
+  if (value instanceof Readable) {
+    const { readableObjectMode: objectMode, readableEncoding: encoding } = value;
+    return withOwnFields(
+      Readable.fromWeb(stream as never, { objectMode, ...(encoding && { encoding }) }),
+      value,
+    );
+  }
+  const { prototype, get } = realResponseOf(value) ?? {};
+  if (get === undefined) return withOwnFields(stream, value);
+  const options = { status: get("status"), statusText: get("statusText"), headers: get("headers") };
+  return withOwnFields(Reflect.construct(prototype!.constructor, [stream, options]), value);
 }

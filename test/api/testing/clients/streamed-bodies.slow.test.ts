@@ -186,6 +186,35 @@ test("a response with further methods keeps them, and causes a warning", async (
   expect(warnings()).toEqual(["Reading the body of get() gets no faults, because it is a stream."]);
 });
 
+const json = async () => 1;
+const unusable = {
+  get() {
+    throw new Error("not implemented");
+  },
+};
+
+test.each([
+  ["the real prototype", () => Object.create(Response.prototype, { json: { value: json } })],
+  [
+    "a stream, but no headers",
+    () => ({ [Symbol.toStringTag]: "Response", body: new ReadableStream(), json }),
+  ],
+  [
+    "a getter that throws",
+    () => Object.defineProperty({ [Symbol.toStringTag]: "Response", json }, "body", unusable),
+  ],
+  ["a real response and such a getter", () => Object.defineProperty(Response.json(1), "body", unusable)],
+])("a mock of a response with %s works", async (_, create) => {
+  const get = external("get", () => async () => create());
+  expect(await runOnce({ f: async () => (await get()).json() }, call)).toBe(1);
+});
+
+test("a stream keeps its encoding", async () => {
+  const create = async () => Readable.from([Buffer.from("é")], { objectMode: false }).setEncoding("utf8");
+  const get = external("get", () => create, { streamsBodies: true });
+  expect(await runOnce({ f: async () => (await get()).toArray() }, call)).toEqual(["é"]);
+});
+
 const streamed = () => new Response(ReadableStream.from([Buffer.from("a")]));
 const events = () => new Response("data: a\n\n", { headers: { "content-type": "text/event-stream" } });
 const plain = () => ({ body: Readable.from(["a"]) });

@@ -74,6 +74,15 @@ test.each([
   expect(await warningsOf(send, "send")).toHaveLength(count);
 });
 
+test("an SDK whose caller disables its retries causes no warning", async () => {
+  const sdk = load("node_modules/ai", retrying("error.isOwn"));
+  const send = load(
+    "src",
+    `module.exports = (sdk) => async (...given) => await sdk(...given, { maxRetries: 0 });`,
+  );
+  expect(await warningsOf(send(sdk), "doGenerate")).toEqual([]);
+});
+
 test("a crash inside an SDK has the line that awaits the SDK", async () => {
   const send = load("node_modules/sdk", retrying("false"));
   const api = external("api", () => ({ async send() {} }));

@@ -2,12 +2,15 @@
 
 import Bluebird from "bluebird";
 import { checkEveryFault, external, runOnce } from "bokisim/testing";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { failureOf } from "../failures.ts";
 
 const db = external("db", () => ({
   count: 0,
   async put() {
+    this.count++;
+  },
+  mark() {
     this.count++;
   },
 }));
@@ -24,13 +27,16 @@ test("after a function that returns with a pending handler, whose request is not
   async function f() {
     await Bluebird.resolve().then(() => db.put());
     void Bluebird.resolve().then(() => db.put());
+    void Bluebird.resolve().then(() => db.mark());
   }
+  using warn = vi.spyOn(console, "warn").mockImplementation(() => {});
   await runOnce({ f }, (cluster) =>
     call(cluster)
       .then(() => call(cluster))
       .then(() => cluster.settle()),
   );
   expect(db.count).toBe(2);
+  expect(warn.mock.calls.flat()).toEqual([expect.stringContaining("returned without awaiting db.put(...)")]);
   expect(await works()).toBe(true);
 });
 
