@@ -1,6 +1,7 @@
 /** Reports the mistakes of async code, with their source lines: real I/O, and errors that nothing handles. */
 
 import { createHook } from "node:async_hooks";
+import { runInThisContext } from "node:vm";
 import { runningScope, type Scope } from "../../models/async/scope.ts";
 import { showValue } from "../../models/system/operations/show-value.ts";
 import { lostListeners } from "../../models/system/user-code/error-details.ts";
@@ -55,6 +56,9 @@ const hook = createHook({
 /** A test may have replaced `fetch` with a fake. */
 const realFetch = globalThis.fetch;
 
+/** Jest gives a test file a copy of `process`, whereas Node's own modules, such as its streams, use the original. */
+const mainProcess: NodeJS.Process = runInThisContext("process");
+
 function reportUnhandled(scope: Scope, what: string, thrown: unknown): void {
   if (lostListeners.has(thrown as object)) return;
   const site = thrown instanceof Error && framesOfUser(thrown).length > 0 ? thrown : scope.latest;
@@ -72,19 +76,20 @@ export function runCallback(scope: Scope, callback: AnyFunction, given: readonly
 
 /** Returns the function that stops watching. The patches are restored by their owner. */
 export function watchForMistakes(patches: Patches): () => void {
-  patches.simulate(process, "emit", (scope, given, real) => {
-    if (given[0] !== "unhandledRejection") return real(...given);
-    reportUnhandled(scope, "an unhandled rejection", given[1]);
-    return true;
-  });
-  for (const [owner, name] of [
-    [process, "nextTick"],
-    [globalThis, "queueMicrotask"],
-  ] as const)
+  const watchCallbacks = (owner: object, name: string): void =>
     patches.simulate(owner, name, (scope, [callback, ...given], real) => {
       const located = withStreamSite(callback);
       return real(() => runCallback(scope, located, given));
     });
+  watchCallbacks(globalThis, "queueMicrotask");
+  for (const owner of new Set([process, mainProcess])) {
+    watchCallbacks(owner, "nextTick");
+    patches.simulate(owner, "emit", (scope, given, real) => {
+      if (given[0] !== "unhandledRejection") return real(...given);
+      reportUnhandled(scope, "an unhandled rejection", given[1]);
+      return true;
+    });
+  }
   if (globalThis.fetch === realFetch)
     patches.simulate(globalThis, "fetch", (scope) => {
       reportIo(scope, "fetch");
