@@ -151,7 +151,7 @@ export class Scope {
   private readonly rejections = new Set<(error: Error) => void>();
   /** Set by `unwind`. */
   private refusalsLeft: number | undefined;
-  /** Whether the code has returned, and has had no reason to leave work behind. */
+  /** Whether the code has returned without a race, an error or a timeout that would excuse an unfinished operation. */
   private hasEndedItsWork = false;
   private wasConcurrent = false;
   /** The stack traces of the first calls of `Promise.race` and `Promise.any`. */

@@ -147,6 +147,8 @@ export class Services {
   });
   readonly timerHints: TimerHints = new TimerHints();
   readonly streams: DirectStreams = new DirectStreams();
+  /** For a fake's stream or response, the version that functions get with `streamsBodies`. Each read of a field must return the same one. */
+  readonly remoteBodies: WeakMap<object, object> = new WeakMap();
   readonly members: Members = new Members();
   readonly strays: StrayCalls;
   readonly borrowed: BorrowedMethods;

@@ -283,7 +283,9 @@ function exposed(part: Part, isElement = false): unknown {
     return standIn(connection === part.connection ? part : { ...part, connection });
   }
   if (services === undefined && part.hasRun()) return watchedForBody(part, value);
-  if (services !== undefined && isStream(value)) services.streams.noteMember(part, value);
+  const remote = services && remoteBodyOf(part, value, services);
+  if (remote !== undefined) return remote;
+  services?.streams.note(part, value);
   const handles = partsIn(value).filter(
     (each) => services === undefined || isFunction(each) || isHandle(part, each, services),
   );
@@ -321,6 +323,19 @@ const callAsMethod = (
     given,
   );
 
+/** With `streamsBodies`, returns the function's own version of a stream or a response. It is undefined for any other value. */
+function remoteBodyOf(part: Part, value: object, { remoteBodies }: Services): object | undefined {
+  if (!part.streamsBodies) return undefined;
+  if (remoteBodies.has(value)) return remoteBodies.get(value);
+  const body = unreadBodyOf(value);
+  if (body === undefined || hasAddedMethods(value)) return undefined;
+  const { opener = { site: {}, signals: [] } } = part;
+  const member = { name: `${part.name.replace(/\.body$/, "")}${READ}`, owner: () => body };
+  const request = (read: Method): unknown =>
+    callAsMethod({ ...part, opener, signals: opener.signals }, { ...member, current: () => read }, []);
+  return remoteBodies.getOrInsert(value, withRemoteBody(value, body, { request, signals: opener.signals }));
+}
+
 /** Copies what an operation gives to its caller, except for the handles in it. */
 function received(part: Part, value: unknown, services: Services): unknown {
   const partFor = (each: unknown, isIndirect: boolean): Part => ({
@@ -338,16 +353,10 @@ function received(part: Part, value: unknown, services: Services): unknown {
   const standalone = new Set([value]);
   const emitters: object[] = [];
   function replace(each: object): unknown {
-    const body = part.streamsBodies ? unreadBodyOf(each) : undefined;
-    if (body !== undefined && !hasAddedMethods(each)) {
-      const member = { name: `${part.name}${READ}`, owner: () => body };
-      const signals = part.opener?.signals ?? [];
-      const request = (read: Method): unknown =>
-        callAsMethod({ ...part, signals }, { ...member, current: () => read }, []);
-      return withRemoteBody(each, body, { request, signals });
-    }
+    const remote = remoteBodyOf(part, each, services);
+    if (remote !== undefined) return remote;
     if (!parts.has(each) && isAwaitedStream(each, services)) return standIn(partFor(each, true));
-    services.streams.noteResult(part, each);
+    services.streams.note(part, each);
     if (isStream(each) || parts.has(each)) return each;
     if (hasPendingPromise(each, services) || needsRelays(part, each, services))
       return standIn(partFor(each, true));

@@ -28,7 +28,7 @@ interface Write {
 
 interface Values {
   readonly values: ReadonlySet<unknown>;
-  /** It is false if the data is too large to read. */
+  /** Whether the search for values has reached all of the data, which it does not for a large fake. */
   readonly isComplete: boolean;
 }
 

@@ -1,6 +1,7 @@
 /** Warns about the streams that a function reads directly from a fake, because those reads get no faults. */
 
-import { isConsumed, isStream, isUntouched } from "../shapes.ts";
+import { isProxy } from "../../../../sim/structures/plain-data.ts";
+import { isConsumed, isStream, isUntouched, tagOf } from "../shapes.ts";
 import { hasAddedMethods, isByteStream, unreadBodyOf } from "./remote-bodies.ts";
 import { type RealResponse, realResponseOf } from "./responses.ts";
 
@@ -34,24 +35,30 @@ function reasonFor(value: object, { service }: Source): string {
 export class DirectStreams {
   private readonly streams = new Map<object, Reading>();
   private readonly responses = new Map<RealResponse, Reading>();
+  /** The subjects of the warnings about responses to which `streamsBodies` cannot apply, such as those of node-fetch. */
+  private readonly imitations = new Set<string>();
 
-  /** Takes a stream in a property or in the result of a synchronous call. */
-  noteMember({ name }: Source, stream: object, reason = "it is a stream"): void {
-    if (!isConsumed(stream)) this.streams.set(stream, [`Reading ${name}`, reason]);
-  }
-
-  /** Takes each object in the result of an operation, unless the function gets a stream of its own in its place. */
-  noteResult(source: Source, value: object): void {
-    if (source.streamsBodies === false) return;
-    if (isStream(value)) this.noteMember(source, value, reasonFor(value, source));
-    const response = realResponseOf(value);
+  /** Takes each object that a function gets from a fake, unless the function gets a stream of its own in its place. */
+  note(source: Source, value: object): void {
+    const { name, streamsBodies } = source;
+    if (streamsBodies === false) return;
+    if (isStream(value) && !isConsumed(value))
+      this.streams.set(value, [`Reading ${name}`, reasonFor(value, source)]);
+    const [response, subject] = [realResponseOf(value), `Reading the body of ${name}`];
     if (response !== undefined && isStreamed(value, response))
-      this.responses.set(response, [`Reading the body of ${source.name}`, reasonFor(value, source)]);
+      this.responses.set(response, [subject, reasonFor(value, source)]);
+    if (streamsBodies && response === undefined && !isProxy(value) && tagOf(value) === "Response")
+      this.imitations.add(subject);
   }
 
   /** Call it at the end of the run. An HTTP response has streams that most callers ignore, so only those count that code may have used. */
   warn(reporter: Reporter): void {
     for (const [stream, reading] of this.streams) if (!isUntouched(stream)) reporter.warn(...reading);
     for (const [{ get }, reading] of this.responses) if (get("bodyUsed")) reporter.caution(...reading);
+    for (const subject of this.imitations)
+      reporter.caution(
+        subject,
+        "the option streamsBodies needs a Response of Node.js or undici; let the fake return one",
+      );
   }
 }

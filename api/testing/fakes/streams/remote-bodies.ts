@@ -56,8 +56,9 @@ export const isByteStream = (body: Body): boolean =>
 
 function remoteStream(body: Body, { request, signals }: Connection): ReadableStream {
   const hasBytes = isByteStream(body);
-  const chunks = body[Symbol.asyncIterator]();
-  const read = async (): Promise<IteratorResult<unknown>> => chunks.next();
+  // The iterator locks the fake's stream, which a method such as `json` may still need if the function never reads.
+  let chunks: AsyncIterator<unknown> | undefined;
+  const read = async (): Promise<IteratorResult<unknown>> => (chunks ??= body[Symbol.asyncIterator]()).next();
   let isCancelled = false;
   return new ReadableStream(
     {

@@ -25,6 +25,7 @@ async function* chunksOf(words, failsAt) {
 const RESULTS = {
   response: (chunks) => new Response(ReadableStream.from(chunks), { status: 201, headers: { id: "7" } }),
   field: (chunks) => ({ status: 201, body: ReadableStream.from(chunks) }),
+  mock: (chunks) => ({ status: 201, body: ReadableStream.from(chunks), async json() {} }),
   node: (chunks) => ({ status: 201, body: Readable.from(chunks) }),
 };
 
@@ -189,7 +190,7 @@ test("a response with further methods keeps them, and causes a warning", async (
 const json = async () => 1;
 const unusable = {
   get() {
-    throw new Error("not implemented");
+    throw new Error("bokisim must not read the body of a mock");
   },
 };
 
@@ -207,6 +208,40 @@ test.each([
 ])("a mock of a response with %s works", async (_, create) => {
   const get = external("get", () => async () => create());
   expect(await runOnce({ f: async () => (await get()).json() }, call)).toBe(1);
+});
+
+test("a response in a handle gets faults, and a mock can still read its own body", async () => {
+  const create = async () => ({
+    raw: RESULTS.response(chunksOf(["a"])),
+    body: ReadableStream.from(chunksOf(["b"])),
+    async text() {
+      return text(this.body);
+    },
+  });
+  const get = external("get", () => create, { streamsBodies: true });
+  const outcomes = new Set();
+  async function f() {
+    const result = await get();
+    const { body } = result;
+    const own = result.body === body && (await result.text());
+    outcomes.add(own + (await result.raw.text().catch(() => "!")));
+  }
+  await checkEveryFault({ f }, tolerant, { faults: ["timeout"], strict: true });
+  expect(outcomes).toEqual(new Set(["ba", "b!"]));
+  expect(warnings()).toEqual([]);
+});
+
+test("the option causes a warning for a response to which it cannot apply", async () => {
+  class Other {
+    [Symbol.toStringTag] = "Response";
+    status = 200;
+  }
+  const get = external("get", () => async () => new Other(), { streamsBodies: true });
+  await checkEveryFault({ f: async () => (await get()).status }, tolerant, {
+    faults: ["timeout"],
+    strict: true,
+  });
+  expect(warnings()).toEqual([expect.stringContaining("needs a Response of Node.js or undici")]);
 });
 
 test("a stream keeps its encoding", async () => {
